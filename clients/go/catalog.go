@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"maps"
 	"net/http"
-	"net/url"
 	"regexp"
 	"slices"
 	"strconv"
@@ -26,15 +25,6 @@ type TableInfo struct {
 	// Options has the fields of the HTTP API, such as "strategy", "partitions" and "ttlMillis".
 	// Numbers have the type json.Number.
 	Options map[string]any
-}
-
-// Index is the definition of a secondary index.
-type Index struct {
-	Name string `json:"name"`
-	// Fields are dotted paths, in sort order.
-	Fields []string `json:"fields"`
-	// Scope is "local", which is the default, or "global".
-	Scope string `json:"scope,omitempty"`
 }
 
 // CreateTable creates a table. It fails with the code table_exists if the name is in use.
@@ -100,59 +90,20 @@ func (c *Client) DropTableIfExists(ctx context.Context, name string) error {
 	return c.changeCatalog(ctx, http.MethodDelete, c.Table(name).path, nil, "no_such_table")
 }
 
-// CreateIndex creates an index. It fails with the code index_exists if the name is in use.
-func (t *Table) CreateIndex(ctx context.Context, index Index) error {
-	return t.client.changeCatalog(ctx, http.MethodPost, t.path+"/indexes", index, "")
-}
-
-// CreateIndexIfAbsent is CreateIndex, but succeeds if the index exists with the same definition.
-func (t *Table) CreateIndexIfAbsent(ctx context.Context, index Index) error {
-	isSame := func(found Index) bool {
-		return found.Name == index.Name && found.Scope == cmp.Or(index.Scope, "local") && slices.Equal(found.Fields, index.Fields)
-	}
-	// Unlike an attempt to create the index, listing needs no administrator.
-	found, err := t.Indexes(ctx)
-	if err != nil || slices.ContainsFunc(found, isSame) {
-		return err
-	}
-	if err := t.client.changeCatalog(ctx, http.MethodPost, t.path+"/indexes", index, "index_exists"); err != nil {
-		return err
-	}
-	if found, err = t.Indexes(ctx); err != nil {
-		return unknown("the index may have been created: "+reasonOf(err), err)
-	}
-	if !slices.ContainsFunc(found, isSame) {
-		reason := fmt.Sprintf("index %s of table %s exists with other fields or another scope", index.Name, t.name)
-		return &Error{Outcome: "refused", Code: "index_exists", Reason: reason, Advice: "drop it, or use another name"}
-	}
-	return nil
-}
-
-// Indexes returns the definitions of the table's indexes.
-func (t *Table) Indexes(ctx context.Context) ([]Index, error) {
-	var found struct{ Indexes []Index }
-	err := t.client.cluster.call(ctx, &request{method: http.MethodGet, target: t.path + "/indexes"}, &found)
-	return found.Indexes, err
-}
-
-// DropIndex deletes an index. It fails with the code no_such_index if there is none.
-func (t *Table) DropIndex(ctx context.Context, name string) error {
-	return t.client.changeCatalog(ctx, http.MethodDelete, t.indexPath(name), nil, "")
-}
-
-// DropIndexIfExists is DropIndex, but succeeds if the index does not exist.
-func (t *Table) DropIndexIfExists(ctx context.Context, name string) error {
-	return t.client.changeCatalog(ctx, http.MethodDelete, t.indexPath(name), nil, "no_such_index")
-}
-
-func (t *Table) indexPath(name string) string { return t.path + "/indexes/" + url.PathEscape(name) }
-
 // changeCatalog sends a change to the catalog. An error with the tolerated code counts as success.
-func (c *Client) changeCatalog(ctx context.Context, method, target string, body any, tolerated string) (err error) {
+func (c *Client) changeCatalog(ctx context.Context, method, target string, body any, tolerated string) error {
+	return c.sendJSON(ctx, c.catalogRequest(method, target, tolerated), body)
+}
+
+func (c *Client) catalogRequest(method, target, tolerated string) *request {
 	// OpenTable reports a lost response as ErrUnavailable, so that applications retry it.
 	r := &request{method: method, target: target, tolerated: tolerated, hasEffect: tolerated != "table_exists"}
 	r.timeout = max(15*time.Second+c.cluster.roundTrips(roundTripsPerCall), c.cluster.timeout())
 	r.attemptTimeout = r.timeout
+	return r
+}
+
+func (c *Client) sendJSON(ctx context.Context, r *request, body any) (err error) {
 	if body != nil {
 		if r.body, err = marshal(body); err != nil {
 			return err

@@ -4,7 +4,8 @@
 // nil was applied. Any other result matches either ErrRejected or ErrUnknownOutcome.
 //
 // The client logs to the default logger of log/slog: failed attempts at the debug level, and
-// problems of change feeds, consumers and table definitions as warnings. It never logs credentials.
+// problems of change feeds, consumers, table definitions and transaction functions as warnings. It
+// never logs credentials.
 package gamutdb
 
 import (
@@ -38,6 +39,9 @@ type Config struct {
 	Timeout time.Duration
 	// AttemptTimeout is the time after which the client first tries another node. The default is 2 s.
 	AttemptTimeout time.Duration
+	// StrictTransactions rejects a read or write inside a transaction's function that bypasses the
+	// transaction. By default, it logs a warning once for each call site.
+	StrictTransactions bool
 }
 
 // Client is a client of a cluster. It is safe for concurrent use; an application needs only one.

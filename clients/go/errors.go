@@ -2,6 +2,7 @@ package gamutdb
 
 import (
 	"cmp"
+	"encoding/base64"
 	"errors"
 	"strings"
 )
@@ -18,6 +19,9 @@ var (
 	ErrNotFound = errors.New("gamut: not found")
 	// ErrCondition matches a write whose condition or bound is not satisfied.
 	ErrCondition = errors.New("gamut: condition not met")
+	// ErrDuplicateValue matches a write that would violate a unique index, and the build of an index
+	// whose documents conflict. See DuplicateValueError.
+	ErrDuplicateValue = errors.New("gamut: duplicate value")
 	// ErrFenced matches a write whose lock has a newer holder.
 	ErrFenced = errors.New("gamut: fenced")
 	// ErrLockHeld matches a lock that did not become free in time.
@@ -37,6 +41,7 @@ var sentinels = map[string]error{
 	"transaction_conflict": ErrUnavailable,
 	"not_found":            ErrNotFound,
 	"condition_not_met":    ErrCondition,
+	"duplicate_value":      ErrDuplicateValue,
 	"fenced":               ErrFenced,
 	"lock_held":            ErrLockHeld,
 	"changes_gone":         ErrChangesGone,
@@ -57,8 +62,8 @@ type Error struct {
 	// Item is the index of the item that aborted a transaction.
 	Item *int `json:"item"`
 	// Cause is why a write or transaction failed, if that is known: "exists", "missing", "version",
-	// "value", "fields", "bound", "type", "size", "conflict" or "other". It is never empty after
-	// ErrCondition.
+	// "value", "fields", "bound", "type", "size", "conflict", "duplicate" or "other". It is never
+	// empty after ErrCondition.
 	Cause string `json:"cause,omitempty"`
 	// Table and Key identify the item whose condition is not satisfied, or that aborted a transaction.
 	Table string `json:"-"`
@@ -66,7 +71,44 @@ type Error struct {
 	// ResumeToken continues a DeleteRange that is incomplete.
 	ResumeToken string `json:"-"`
 
+	violationJSON
 	wrapped error
+}
+
+type violationJSON struct {
+	Index              string `json:"index,omitempty"`
+	ExistingKey        string `json:"existingKey,omitempty"`
+	ExistingKeyBase64  string `json:"existingKeyBase64,omitempty"`
+	ExistingSort       string `json:"existingSort,omitempty"`
+	ExistingSortBase64 string `json:"existingSortBase64,omitempty"`
+}
+
+// DuplicateValueError has the details of an error that matches ErrDuplicateValue. Obtain it with
+// errors.As.
+type DuplicateValueError struct {
+	Table, Index string
+	// Key was to be written, and ExistingKey already has the value. Both are zero for a build.
+	Key, ExistingKey Key
+
+	wrapped *Error
+}
+
+func (e *DuplicateValueError) Error() string { return e.wrapped.Error() }
+
+// Unwrap returns the *Error of the request.
+func (e *DuplicateValueError) Unwrap() error { return e.wrapped }
+
+// As lets errors.As convert e to a *DuplicateValueError.
+func (e *Error) As(target any) bool {
+	duplicate, isWanted := target.(**DuplicateValueError)
+	if !isWanted || e.Code != "duplicate_value" {
+		return false
+	}
+	partition, _ := base64.StdEncoding.DecodeString(e.ExistingKeyBase64) // A node has encoded both.
+	sort, _ := base64.StdEncoding.DecodeString(e.ExistingSortBase64)
+	existing := keyJSON{e.ExistingKey, partition, e.ExistingSort, sort}.key()
+	*duplicate = &DuplicateValueError{e.Table, e.Index, e.Key, existing, e}
+	return true
 }
 
 func (e *Error) Error() string {
@@ -100,7 +142,7 @@ func (e *Error) isClientIDExpired() bool {
 func (e *Error) final(isLost bool) *Error {
 	const mayBeApplied = "the write may have been applied; the last attempt failed with: "
 	// Replicated state decides these, after checking whether an earlier attempt was applied.
-	isConclusive := e.Code == "condition_not_met" || e.Code == "fenced" || e.Code == "transaction_conflict"
+	isConclusive := e.Code == "condition_not_met" || e.Code == "duplicate_value" || e.Code == "fenced" || e.Code == "transaction_conflict"
 	switch {
 	case isLost && e.Code == "operation_id_reused":
 		// The node's reason advises a new number, which would repeat the write.
@@ -134,10 +176,10 @@ func unmet(cause, reason string) *Error {
 	return &Error{Outcome: "refused", Code: "condition_not_met", Cause: cause, Reason: reason}
 }
 
-// identify records the item whose condition has failed, if err reports such a failure.
+// identify records the item whose condition or constraint has failed, if err reports such a failure.
 func identify(err error, table string, key Key) {
 	var failure *Error
-	if errors.As(err, &failure) && (failure.Code == "condition_not_met" || failure.Item != nil) {
+	if errors.As(err, &failure) && (failure.Code == "condition_not_met" || failure.Code == "duplicate_value" || failure.Item != nil) {
 		failure.Table, failure.Key = table, key
 		if failure.Code == "condition_not_met" {
 			failure.Cause = cmp.Or(failure.Cause, "other")

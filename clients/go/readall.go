@@ -19,7 +19,7 @@ func (c *Client) ReadAll(ctx context.Context, keys ...TableKey) (_ []*Item, err 
 	for i, each := range keys {
 		wanted[i] = slot{Table: each.Table.name, keyJSON: each.Key.json()}
 	}
-	r := &request{method: http.MethodPost, target: "/v1/read-all", session: c.session}
+	r := &request{method: http.MethodPost, target: "/v1/read-all", session: c.session, isDirect: true}
 	if r.body, err = marshal(map[string]any{"items": wanted}); err != nil {
 		return nil, err
 	}

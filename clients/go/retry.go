@@ -52,6 +52,7 @@ type cluster struct {
 	attemptTimeout  time.Duration
 	nodes           *nodes
 	site            site
+	functions       transactionFunctions
 	roundTripMillis atomic.Int64
 	id              atomic.Pointer[clientID]
 	// locks has a key for each *Lock that is held or awaited.
@@ -73,6 +74,10 @@ type request struct {
 	isUrgent bool
 	// isRelease marks the release of a lock, which a closed client still sends.
 	isRelease bool
+	// isDirect marks a read or write of items that is not part of a transaction.
+	isDirect bool
+	// startsJob makes status 202 a success. For any other request, only a proxy returns it.
+	startsJob bool
 	// hasEffect marks a write that has no operation ID.
 	hasEffect bool
 	// isUnrepeatable ends a write once an attempt may have been applied. The response is then
@@ -152,6 +157,11 @@ func (c *cluster) call(ctx context.Context, r *request, result any) error {
 
 // send executes a request. A write gets an operation ID, so that it is applied once.
 func (c *cluster) send(ctx context.Context, r *request) (*response, error) {
+	if r.isDirect {
+		if err := c.checkBypass(ctx); err != nil {
+			return nil, err
+		}
+	}
 	if r.session != nil {
 		if err := enter(ctx, r.session.turn); err != nil {
 			return nil, err
@@ -391,6 +401,9 @@ func (c *cluster) attempt(ctx context.Context, base string, r *request, timeout 
 	}
 	if token := received.header["Gamut-Session"]; r.session != nil && len(token) > 0 {
 		r.session.token.Store(token[0])
+	}
+	if r.startsJob && received.status == http.StatusAccepted {
+		received.status = http.StatusOK
 	}
 	return received, received.failure(base, sent.URL)
 }

@@ -15,6 +15,8 @@ type Table struct {
 	client     *Client
 	name, path string
 	level      string
+	// isOfTx marks a handle with which a transaction reads.
+	isOfTx bool
 }
 
 // Name returns the name of the table.
@@ -171,7 +173,7 @@ func (t *Table) write(ctx context.Context, method string, key Key, o writeOption
 }
 
 func (t *Table) request(method, target string, body []byte) *request {
-	return &request{method: method, target: target, body: body, session: t.client.session}
+	return &request{method: method, target: target, body: body, session: t.client.session, isDirect: !t.isOfTx}
 }
 
 func (t *Table) itemTarget(key Key, query ...string) (string, error) {

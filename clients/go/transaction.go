@@ -25,7 +25,10 @@ type Tx struct {
 	client *Client
 	slots  []*slot
 	byKey  map[slotKey]*slot
+	ranges []*rangeRead
 	err    error
+	// isOutdated is set if two reads of a key have returned different versions.
+	isOutdated bool
 	// failedChange is the last error of a read that evaluated a change.
 	failedChange *Error
 	hasEnded     atomic.Bool
@@ -53,6 +56,8 @@ type slot struct {
 	isRead, isWritten bool
 	// read is nil if the item did not exist.
 	read *Sibling
+	// isProjected is set if read has only some fields of the document.
+	isProjected bool
 	// replaced is a change that a later write has overwritten. It must still be applicable.
 	replaced *encodedChange
 }
@@ -66,9 +71,16 @@ type slot struct {
 // transaction once the reads are known to be unchanged. A commit that an unavailable partition
 // aborts is retried.
 //
-// Scans and queries are not part of the transaction, and neither are calls on a table. A panic in
-// body is never intercepted.
+// A run with a scan or query is always validated. If that is not possible, the caller receives the
+// reason instead of the error of body.
+//
+// Calls on a table or on this client are not part of the transaction. On the goroutine that runs
+// body, they log a warning, or fail with Config.StrictTransactions. A panic in body is never
+// intercepted.
 func (c *Client) Transact(ctx context.Context, body func(*Tx) error) error {
+	if err := c.cluster.checkBypass(ctx); err != nil {
+		return err
+	}
 	deadline, hasDeadline := ctx.Deadline()
 	if !hasDeadline {
 		deadline = time.Now().Add(c.cluster.timeout())
@@ -79,13 +91,13 @@ func (c *Client) Transact(ctx context.Context, body func(*Tx) error) error {
 		}
 		tx := &Tx{client: c, byKey: map[slotKey]*slot{}}
 		if err := tx.execute(body); err == nil {
-			if err = tx.commit(ctx); hasCode(err, "condition_not_met") {
+			if err = tx.commit(ctx); hasCode(err, "condition_not_met") || hasCode(err, "duplicate_value") {
 				err = tx.confirm(ctx, err)
 			}
 			if !hasCode(err, "transaction_conflict") {
 				return err
 			}
-		} else if !tx.runsAgain(ctx, err) {
+		} else if err = tx.finalError(ctx, err); err != nil {
 			return err
 		}
 		if pause := backoff(failures); time.Until(deadline) < pause || !sleep(ctx, pause) {
@@ -97,6 +109,7 @@ func (c *Client) Transact(ctx context.Context, body func(*Tx) error) error {
 
 func (tx *Tx) execute(body func(*Tx) error) error {
 	defer tx.hasEnded.Store(true)
+	defer tx.client.cluster.functions.enter()()
 	return body(tx)
 }
 
@@ -124,7 +137,7 @@ func (tx *Tx) GetMany(ctx context.Context, table *Table, keys []Key) ([]*Item, e
 	}
 	var unread []Key
 	for _, key := range keys {
-		if s := tx.slot(table, key); !s.isRead && (!s.isWritten || s.Change != nil) {
+		if s := tx.slot(table, key); !s.hasValue() && (!s.isWritten || s.Change != nil) {
 			unread = append(unread, key)
 		}
 	}
@@ -136,8 +149,9 @@ func (tx *Tx) GetMany(ctx context.Context, table *Table, keys []Key) ([]*Item, e
 		return nil, invalid(txEnded, nil)
 	}
 	for i, key := range unread {
-		s := tx.slot(table, key)
-		s.read, s.isRead = found[i], true
+		if err := tx.record(tx.slot(table, key), found[i], false); err != nil {
+			return nil, err
+		}
 	}
 	items := make([]*Item, len(keys))
 	for i, key := range keys {
@@ -151,6 +165,25 @@ func (tx *Tx) GetMany(ctx context.Context, table *Table, keys []Key) ([]*Item, e
 		}
 	}
 	return items, nil
+}
+
+func (s *slot) hasValue() bool { return s.isRead && !s.isProjected }
+
+// record makes the commit depend on a value that was read. It ends this run if an earlier read of the
+// key has returned another version.
+func (tx *Tx) record(s *slot, found *Sibling, isProjected bool) error {
+	if s.isRead && ((s.read == nil) != (found == nil) || (found != nil && found.Version != s.read.Version)) {
+		tx.isOutdated = true
+		return conflict("an item has changed between two reads, so the transaction runs again")
+	}
+	if !s.hasValue() {
+		s.read, s.isRead, s.isProjected = found, true, isProjected
+	}
+	return nil
+}
+
+func conflict(reason string) *Error {
+	return &Error{Outcome: "refused", Code: "transaction_conflict", Cause: "conflict", Reason: reason}
 }
 
 // value returns a copy of the value that the key has in the transaction, or nil if it has none.
@@ -261,9 +294,15 @@ func (tx *Tx) write(table *Table, key Key, o writeOptions, err error) *slot {
 	return s
 }
 
+func (tx *Tx) table(name string) *Table {
+	handle := tx.client.Table(name)
+	handle.level, handle.isOfTx = "linearizable", true
+	return handle
+}
+
 // read returns the current value of each key, or nil if it has none.
 func (tx *Tx) read(ctx context.Context, table string, keys []Key) (_ []*Sibling, err error) {
-	handle, results := tx.client.Table(table).AtLevel("linearizable"), make([]ReadResult, len(keys))
+	handle, results := tx.table(table), make([]ReadResult, len(keys))
 	if len(keys) == 1 {
 		results[0].Item, results[0].Err = handle.Get(ctx, keys[0])
 	} else if results, err = handle.GetMany(ctx, keys); err != nil {
@@ -309,14 +348,19 @@ func (s *slot) unchanged() condition {
 }
 
 func (tx *Tx) commit(ctx context.Context) error {
+	if tx.isOutdated {
+		return conflict("an item has changed")
+	}
 	var writes, reads []*slot
 	for _, s := range tx.slots {
-		if s.replaced != nil && !s.isRead && tx.err == nil {
+		if s.replaced != nil && !s.hasValue() && tx.err == nil {
 			found, err := tx.read(ctx, s.Table, []Key{s.key()})
+			if err == nil {
+				err = tx.record(s, found[0], false)
+			}
 			if err != nil {
 				return err
 			}
-			s.read, s.isRead = found[0], true
 		}
 		if s.isRead {
 			if failure := s.requireUnchanged(); failure != nil {
@@ -329,7 +373,7 @@ func (tx *Tx) commit(ctx context.Context) error {
 			reads = append(reads, s)
 		}
 	}
-	if tx.slots = slices.Concat(writes, reads); tx.err != nil || len(tx.slots) == 0 {
+	if tx.slots = slices.Concat(writes, reads); tx.err != nil || len(tx.slots)+len(tx.ranges) == 0 {
 		return tx.err
 	}
 	err := tx.post(ctx, tx.slots, &request{session: tx.client.session, writeCount: 1})
@@ -365,23 +409,44 @@ func (tx *Tx) failedSlot(err error) *slot {
 	return nil
 }
 
-func (tx *Tx) post(ctx context.Context, items []*slot, r *request) (err error) {
+// post sends the keys, which include all reads, and then the ranges.
+func (tx *Tx) post(ctx context.Context, keys []*slot, r *request) error {
 	r.method, r.target = http.MethodPost, "/v1/transactions"
-	if r.body, err = marshal(map[string]any{"items": items}); err == nil {
-		_, err = tx.client.cluster.send(ctx, r)
+	var items []any
+	positions := map[slotKey]int{}
+	for i, s := range keys {
+		if items = append(items, s); tx.ranges != nil {
+			positions[slotKey{s.Table, s.key()}] = i
+		}
 	}
-	return err
+	for _, read := range tx.ranges {
+		read.IfOnly = make([]int, len(read.keys))
+		for i, key := range read.keys {
+			read.IfOnly[i] = positions[slotKey{read.Table, key}]
+		}
+		items = append(items, read)
+	}
+	return tx.client.sendJSON(ctx, r, map[string]any{"items": items})
 }
 
-// runsAgain reports whether the function may have failed because its reads do not fit together.
-func (tx *Tx) runsAgain(ctx context.Context, err error) bool {
+// finalError returns the result of a transaction whose function has failed, or nil if the function
+// must run again because its reads may not fit together.
+func (tx *Tx) finalError(ctx context.Context, failed error) error {
+	if tx.isOutdated {
+		return nil
+	}
 	var ofCall *Error
 	checks := tx.checks()
-	if len(checks) < 2 || (errors.As(err, &ofCall) && ofCall.Code != "not_found" && ofCall != tx.failedChange) {
-		return false
+	if (len(checks) < 2 && tx.ranges == nil) || (errors.As(failed, &ofCall) && ofCall.Code != "not_found" && ofCall != tx.failedChange) {
+		return failed
 	}
-	err = tx.post(ctx, checks, &request{})
-	return hasCode(err, "condition_not_met") || hasCode(err, "transaction_conflict")
+	switch err := tx.post(ctx, checks, &request{}); {
+	case hasCode(err, "condition_not_met") || hasCode(err, "transaction_conflict"):
+		return nil
+	case err != nil && tx.ranges != nil: // The function's error may be the result of a phantom.
+		return err
+	}
+	return failed
 }
 
 // checks returns the items that require each key that was read to be unchanged.
@@ -397,20 +462,24 @@ func (tx *Tx) checks() (checks []*slot) {
 // confirm returns the error of a failed condition if all reads are still current, and a conflict
 // if an item changed after it was read.
 func (tx *Tx) confirm(ctx context.Context, failed error) error {
-	conflict := &Error{Outcome: "refused", Code: "transaction_conflict"}
-	if s := tx.failedSlot(failed); s != nil && s.isRead && s.Change == nil && s.IfFields == nil {
-		return conflict
+	var failure *Error
+	errors.As(failed, &failure)
+	changed, s := conflict("an item has changed"), tx.failedSlot(failed)
+	isOfRange := s == nil && failure.Item != nil
+	isOfRead := s != nil && s.isRead && s.Change == nil && s.IfFields == nil && failure.Cause != "duplicate" && failure.Cause != "size"
+	if isOfRange || isOfRead {
+		return changed
 	}
 	// The error reports only one item, whose write may have been computed from any of the reads.
 	checks := tx.checks()
-	if len(checks) == 0 {
+	if len(checks) == 0 && tx.ranges == nil {
 		return failed
 	}
 	switch err := tx.post(ctx, checks, &request{}); {
 	case err == nil:
 		return failed
 	case hasCode(err, "condition_not_met"):
-		return conflict
+		return changed
 	default:
 		return err
 	}

@@ -17,20 +17,6 @@ export interface TableInfo {
   options: Record<string, unknown>;
 }
 
-export interface Index {
-  name: string;
-  /** Dotted paths, in sort order. */
-  fields: string[];
-  scope: "local" | "global";
-}
-
-export interface IndexOptions extends CallOptions {
-  /** A query of a local index, the default, reads every partition. A global index lags briefly. */
-  scope?: "local" | "global";
-  /** Accepts an existing index of this name if it has the same fields and scope. */
-  existOk?: boolean;
-}
-
 export interface DropOptions extends CallOptions {
   /** Succeeds if there is nothing to drop. */
   missingOk?: boolean;
@@ -64,7 +50,7 @@ export function tablePath(name: string): string {
 /** Changes the catalog. Returns false if the node rejected the change with `acceptedCode`. */
 export async function changeCatalog(
   cluster: Cluster,
-  request: Pick<Request, "method" | "path" | "signal" | "acceptedCode" | "isWrite">,
+  request: Pick<Request, "method" | "path" | "signal" | "acceptedCode" | "isWrite" | "startsJob">,
   body?: object,
 ): Promise<boolean> {
   const timeoutMs = Math.max(TIMEOUT_MIN_MS, cluster.timeoutMs);
@@ -76,7 +62,7 @@ export async function changeCatalog(
     timeoutMs,
     attemptTimeoutMs: timeoutMs,
   });
-  return response.status === 200;
+  return response.status < 300;
 }
 
 /** Describes each of the wanted options that an existing table does not have. */

@@ -1,5 +1,6 @@
 import { isGeneratorObject } from "node:util/types";
 import type { ResultJson } from "./batches.js";
+import { checkBypass, running } from "./bypass.js";
 import { abortable, isClientIterator, sleep } from "./cancellation.js";
 import {
   changeCatalog,
@@ -36,6 +37,7 @@ export function connect(
     "integers",
     "fractions",
     "sortableTimes",
+    "strictTransactions",
   ]);
   return new Client(new Cluster(new Pool(addresses, options), options));
 }
@@ -126,6 +128,7 @@ export class Client {
     options: CallOptions = {},
   ): Promise<{ [I in keyof V]: Item<V[I]> | undefined }> {
     checkOptions(options, ["signal"]);
+    checkBypass(this.cluster, "Client.readAll");
     const keys = items.map(([, key]) => storedKey(key));
     const body = JSON.stringify({
       items: items.map(([{ name }, key]) => ({ table: name, ...keyJson(key) })),
@@ -164,8 +167,12 @@ export class Client {
    * the transaction once the reads are known to be unchanged. A commit that an unavailable
    * partition aborts is retried.
    *
-   * Scans and queries are not part of the transaction, and neither are calls on a table. The
-   * signal ends the transaction's reads and its commit, but does not interrupt `body`.
+   * A run with a scan or query is always validated. If that is not possible, the caller receives the
+   * reason instead of the error of `body`.
+   *
+   * Calls on a table or on this client are not part of the transaction. Inside `body`, they log a
+   * warning, or fail with the option `strictTransactions`. The signal ends the transaction's reads
+   * and its commit, but does not interrupt `body`.
    */
   async transaction<R>(
     body: (tx: Transaction) => R | Promise<R>,
@@ -173,6 +180,7 @@ export class Client {
   ): Promise<R> {
     checkOptions(options, ["signal"]);
     const { signal } = options;
+    checkBypass(this.cluster, "Client.transaction");
     const deadline = performance.now() + this.cluster.timeoutMs;
     for (let failures = 0; ; failures++) {
       signal?.throwIfAborted();
@@ -180,7 +188,7 @@ export class Client {
       const transaction = new Transaction(this.cluster, this.currentSession, signal);
       let finished: { result: R } | undefined;
       try {
-        finished = { result: await executed(body(transaction)) };
+        finished = { result: await running(this.cluster, () => executed(body(transaction))) };
       } catch (error) {
         if (!(await transaction.runsAgain(error))) throw error;
       }

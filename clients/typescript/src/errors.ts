@@ -1,4 +1,4 @@
-import type { TypedKey } from "./keys.js";
+import { type Key, parseKey, type TypedKey } from "./keys.js";
 
 /** Why a write or transaction was not applied. Later releases may add reasons. */
 export type FailureReason =
@@ -11,6 +11,7 @@ export type FailureReason =
   | "type"
   | "size"
   | "conflict"
+  | "duplicate"
   | "other";
 
 /** An error object of the HTTP API. */
@@ -26,6 +27,11 @@ export interface ErrorDetails {
   /** How many items an interrupted request of a range delete is known to have deleted. */
   deleted?: number;
   token?: string | null;
+  index?: string;
+  existingKey?: string;
+  existingKeyBase64?: string;
+  existingSort?: string;
+  existingSortBase64?: string;
 }
 
 /** The base class of all errors. `code` is one of the error codes in the manual. */
@@ -90,6 +96,35 @@ export class ConditionError extends RejectedError {
   }
 }
 
+/** A write would violate a unique index, or existing documents prevent an index's build. */
+export class DuplicateValueError extends RejectedError {
+  declare readonly table?: string;
+  /** The key that was to be written, as the application specified it; undefined for a build. */
+  declare readonly key?: TypedKey;
+
+  /** The name of the index. */
+  get index(): string {
+    return this.details.index ?? "";
+  }
+
+  /** The key of the document that has the value, as a scan returns it; undefined for a build. */
+  get existingKey(): Key | undefined {
+    const { existingKey: key, existingKeyBase64: keyBase64 } = this.details;
+    const { existingSort: sort, existingSortBase64: sortBase64 } = this.details;
+    return (key ?? keyBase64) ? parseKey({ key, keyBase64, sort, sortBase64 }) : undefined;
+  }
+
+  /** @internal */
+  about(table: string, key?: TypedKey): this {
+    return Object.assign(this, { table, key });
+  }
+}
+
+/** Returns whether an error concerns the content of one item, which it can identify. */
+export function isItemError(error: unknown): error is ConditionError | DuplicateValueError {
+  return error instanceof ConditionError || error instanceof DuplicateValueError;
+}
+
 /** The lock of the write has a newer holder. */
 export class FencedError extends RejectedError {}
 
@@ -115,13 +150,19 @@ const CLASSES = new Map<string, typeof GamutError>([
   ["overloaded", UnavailableError],
   ["body_timeout", UnavailableError],
   ["condition_not_met", ConditionError],
+  ["duplicate_value", DuplicateValueError],
   ["fenced", FencedError],
   ["lock_held", LockHeldError],
   ["changes_gone", ChangesGoneError],
 ]);
 
 // Replicated state decides these, after checking whether an earlier attempt was applied.
-const CONCLUSIVE = new Set(["condition_not_met", "fenced", "transaction_conflict"]);
+const CONCLUSIVE = new Set([
+  "condition_not_met",
+  "duplicate_value",
+  "fenced",
+  "transaction_conflict",
+]);
 
 export function fromJson(error: ErrorDetails): GamutError {
   const code = error.code ?? "internal";

@@ -21,6 +21,11 @@ export interface ConnectOptions extends JsonOptions {
   attemptTimeoutMs?: number;
   /** By default, warnings are process warnings, and `NODE_DEBUG=gamutdb` prints the rest. */
   logger?: Logger;
+  /**
+   * Rejects a read or write inside a transaction's function that bypasses the transaction. By
+   * default, it logs a warning once for each call site.
+   */
+  strictTransactions?: boolean;
 }
 
 export interface Address {

@@ -1,10 +1,11 @@
-export type { DropOptions, Index, IndexOptions, TableInfo, TableOptions } from "./catalog.js";
+export type { DropOptions, TableInfo, TableOptions } from "./catalog.js";
 export { Client, connect } from "./client.js";
 export { Consumer } from "./consumer.js";
 export type { ConsumedChange, ConsumerOptions } from "./consumer.js";
 export {
   ChangesGoneError,
   ConditionError,
+  DuplicateValueError,
   FencedError,
   GamutError,
   IncompleteRangeDeleteError,
@@ -18,6 +19,7 @@ export {
 export type { ErrorDetails, FailureReason } from "./errors.js";
 export type { Comparisons, Filter, Operand } from "./filter.js";
 export type { ConnectOptions } from "./http.js";
+export type { Duplicate, Index, IndexOptions, IndexWaitOptions } from "./indexes.js";
 export { ExactNumber } from "./json.js";
 export type { JsonOptions } from "./json.js";
 export { decodeKey, encodeKey } from "./keys.js";

@@ -66,20 +66,27 @@ export class ExactNumber {
   }
 }
 
-/** Returns a form in which equal numbers have equal text. */
-function canonical(text: string): string {
+/** Returns the sign, and the digits and power of ten of the form 0.digits × 10^magnitude. */
+function decompose(text: string): { sign: number; digits: string; magnitude: number } {
   const [, integer = "", fraction = "", exponent = "0"] = NUMBER.exec(text) ?? [];
   const digits = (integer + fraction).replace(/^0+/, "");
+  if (digits === "") return { sign: 0, digits, magnitude: 0 };
   const magnitude = digits.length - fraction.length + Number(exponent);
   let end = digits.length;
   while (digits[end - 1] === "0") end--;
-  return digits === "" ? "0" : `${digits.slice(0, end)}e${magnitude}`;
+  return { sign: text.startsWith("-") ? -1 : 1, digits: digits.slice(0, end), magnitude };
+}
+
+export function compareNumbers(first: { text: string }, second: { text: string }): number {
+  const [a, b] = [decompose(first.text), decompose(second.text)];
+  const byDigits = a.digits === b.digits ? 0 : a.digits < b.digits ? -1 : 1;
+  return a.sign - b.sign || a.sign * (a.magnitude - b.magnitude || byDigits);
 }
 
 function isExact(text: string): boolean {
   const rounded = Number(text);
   if (INTEGER.test(text)) return Number.isSafeInteger(rounded);
-  return Number.isFinite(rounded) && canonical(String(rounded)) === canonical(text);
+  return Number.isFinite(rounded) && compareNumbers({ text: String(rounded) }, { text }) === 0;
 }
 
 export function checkJsonOptions({ integers, fractions, sortableTimes }: JsonOptions): JsonOptions {

@@ -7,7 +7,7 @@ import { debuglog } from "node:util";
 export interface Logger {
   /** Reports a failed attempt of a request. */
   debug(message: string): void;
-  /** Reports an outage of a change feed, a failed handler, or a table with other options. */
+  /** Reports a problem with a change feed, handler, table definition or transaction function. */
   warn(message: string): void;
 }
 

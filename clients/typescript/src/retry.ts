@@ -63,6 +63,8 @@ export interface Request extends Attempt {
   isOnce?: boolean;
   /** The code of an error whose response is returned like a successful one. */
   acceptedCode?: string;
+  /** Whether status 202 is a success. For any other request, only a proxy returns it. */
+  startsJob?: boolean;
   /** Whether the request releases a lock, which a closed client still does. */
   isRelease?: boolean;
   timeoutMs?: number;
@@ -113,6 +115,7 @@ export class Cluster {
   readonly attemptTimeoutMs: number;
   readonly format: JsonOptions;
   readonly log: Logger;
+  readonly strictTransactions: boolean;
   /** For each running consumer, a function that stops it, and makes it fail with the error. */
   readonly consumers = new Set<(error?: Error) => Promise<void>>();
   /** The locks that are held or awaited. */
@@ -137,6 +140,7 @@ export class Cluster {
       throw new RangeError("timeouts must be positive and at most 300,000 ms");
     }
     this.format = checkJsonOptions(options);
+    this.strictTransactions = options.strictTransactions ?? false;
     this.log = safeLogger(options.logger);
     this.nodes = new Nodes(pool.addresses.length);
   }
@@ -408,7 +412,11 @@ function failure(
   }
   if (request.session)
     request.session.token = result.headers["gamut-session"] ?? request.session.token;
-  if (result.status === 200 || result.status === 300) {
+  if (
+    result.status === 200 ||
+    result.status === 300 ||
+    (result.status === 202 && request.startsJob)
+  ) {
     if (result.mediaType !== "text/html")
       return ignoredParameters(request, address, result) ?? request.check?.(result, isLost);
     const message = `${address.authority} returned a web page; check the address and proxy`;

@@ -1,23 +1,25 @@
 import { isUint8Array } from "node:util/types";
 import { inParts, readInParts, settle } from "./batches.js";
+import { checkBypass } from "./bypass.js";
 import { iterate, sleep } from "./cancellation.js";
+import { changeCatalog, type DropOptions, tablePath } from "./catalog.js";
 import {
-  changeCatalog,
-  type DropOptions,
-  type Index,
-  type IndexOptions,
-  tablePath,
-} from "./catalog.js";
-import {
-  ConditionError,
   GamutError,
   hasCode,
   IncompleteRangeDeleteError,
-  RejectedError,
+  isItemError,
   UnavailableError,
   UnknownOutcomeError,
 } from "./errors.js";
-import { type JsonOptions, stringify } from "./json.js";
+import {
+  type Duplicate,
+  type Index,
+  Indexes,
+  type IndexOptions,
+  indexPath,
+  type IndexWaitOptions,
+} from "./indexes.js";
+import { EXACT, type JsonOptions, stringify } from "./json.js";
 import {
   type Key,
   keyJson,
@@ -112,19 +114,23 @@ function fence({ fencedBy }: WriteOptions): string | undefined {
  */
 export class Table<T = unknown> {
   private readonly path: string;
+  private readonly format: JsonOptions;
 
   /** @internal */
   constructor(
     readonly name: string,
     private readonly cluster: Cluster,
     private readonly session?: Session,
-    private readonly format: JsonOptions = cluster.format,
+    /** Whether the handle reads for a transaction, which needs exact numbers. */
+    private readonly isInTransaction = false,
   ) {
+    this.format = isInTransaction ? { ...cluster.format, ...EXACT } : cluster.format;
     this.path = tablePath(name);
   }
 
   /** Returns an item, or undefined if it does not exist. */
   async get(key: TypedKey, options: ReadOptions = {}): Promise<Item<T> | undefined> {
+    if (!this.isInTransaction) checkBypass(this.cluster, "Table.get");
     checkOptions(options, READ);
     const { level, signal } = options;
     const stored = storedKey(key);
@@ -148,6 +154,7 @@ export class Table<T = unknown> {
   /** Stores a Uint8Array unchanged and any other value as JSON. Returns the new version. */
   put(key: TypedKey, value: T, options?: WriteOptions): Promise<string>;
   async put(key: TypedKey, value: T, options: AnyWriteOptions = {}): Promise<string | Returned<T>> {
+    checkBypass(this.cluster, "Table.put");
     const body = isUint8Array(value) ? Buffer.from(value) : stringify(value, this.format);
     const written = await this.write("PUT", key, options, body);
     return options.returning ? returned(key, written) : written.version;
@@ -158,6 +165,7 @@ export class Table<T = unknown> {
   /** Deletes an item if it exists. Returns the version of the deletion. */
   delete(key: TypedKey, options?: WriteOptions): Promise<string>;
   async delete(key: TypedKey, options: AnyWriteOptions = {}): Promise<string | Returned<T>> {
+    checkBypass(this.cluster, "Table.delete");
     const written = await this.write("DELETE", key, options);
     return options.returning ? returned(key, written) : written.version;
   }
@@ -167,6 +175,7 @@ export class Table<T = unknown> {
   /** Updates fields of a document atomically. */
   change(key: TypedKey, change: Change, options?: WriteOptions): Promise<Changed>;
   async change(key: TypedKey, change: Change, options: AnyWriteOptions = {}): Promise<Changed> {
+    checkBypass(this.cluster, "Table.change");
     const body = stringify(changeJson(change, options.ttlMs), this.format);
     const written = await this.write("PATCH", key, options, body);
     return options.returning ? returned(key, written) : changed(written);
@@ -178,6 +187,7 @@ export class Table<T = unknown> {
     amount: Numeric = 1,
     options: Bounds & CallOptions & { ttlMs?: Ttl } = {},
   ): Promise<Numeric | undefined> {
+    checkBypass(this.cluster, "Table.increment");
     checkOptions(options, [...BOUNDS, "ttlMs", "signal"]);
     const { ttlMs, signal, ...bounds } = options;
     const body = stringify({ add: amount, ...bounds, ttl: ttlText(ttlMs) });
@@ -189,6 +199,7 @@ export class Table<T = unknown> {
     keys: readonly TypedKey[],
     options: ReadOptions = {},
   ): Promise<(Item<T> | undefined | GamutError)[]> {
+    if (!this.isInTransaction) checkBypass(this.cluster, "Table.getMany");
     checkOptions(options, READ);
     checkKeys(keys);
     const { level, signal } = options;
@@ -212,6 +223,7 @@ export class Table<T = unknown> {
     entries: Iterable<readonly [TypedKey, T]>,
     options: Omit<WriteOptions, "context" | "ifVersion" | "ifFields"> = {},
   ): Promise<(string | GamutError)[]> {
+    checkBypass(this.cluster, "Table.putMany");
     checkOptions(options, ["ifAbsent", "ifPresent", "ttlMs", "fencedBy", "signal"]);
     const shared = {
       ...conditionJson(options),
@@ -232,13 +244,14 @@ export class Table<T = unknown> {
       return settle(request, part.length, {}, () => this.cluster.write(request, part.length));
     });
     return results.map((each, i) => {
-      if (each instanceof ConditionError) return each.about(this.name, keys[i] as TypedKey);
+      if (isItemError(each)) return each.about(this.name, keys[i] as TypedKey);
       return each instanceof GamutError ? each : (each.version ?? "");
     });
   }
 
   /** Iterates over the matching items, fetching them page by page. */
   scan(options: ScanOptions = {}): AsyncGenerator<Item<T>> {
+    if (!this.isInTransaction) checkBypass(this.cluster, "Table.scan");
     return this.items(`${this.path}/items`, options, () => {
       checkOptions(options, [...RANGE, ...RESULT, ...READ]);
       return { ...rangeQuery(options, this.format), ...resultQuery(options) };
@@ -246,6 +259,7 @@ export class Table<T = unknown> {
   }
 
   async scanPage(options: PageOptions = {}): Promise<Page<T>> {
+    checkBypass(this.cluster, "Table.scanPage");
     checkOptions(options, [...RANGE, ...RESULT, ...READ, "token"]);
     const { limit, token, signal } = options;
     const query = { ...rangeQuery(options, this.format), ...resultQuery(options), limit, token };
@@ -254,18 +268,21 @@ export class Table<T = unknown> {
 
   /** Counts the matching items on the nodes, page by page. */
   async count(options: RangeOptions & ReadOptions = {}): Promise<number> {
+    checkBypass(this.cluster, "Table.count");
     checkOptions(options, [...RANGE, ...READ]);
     return await this.sum(`${this.path}/items`, rangeQuery(options, this.format), options);
   }
 
   /** Iterates over the items that an index finds. */
   query(index: string, options: QueryOptions): AsyncGenerator<Item<T>> {
+    if (!this.isInTransaction) checkBypass(this.cluster, "Table.query");
     checkOptions(options, [...INDEX_RANGE, ...RESULT, ...READ]);
     const query = { ...indexQuery(options, this.format), ...resultQuery(options) };
     return this.items(`${this.index(index)}/items`, options, () => query);
   }
 
   async queryPage(index: string, options: QueryPageOptions): Promise<Page<T>> {
+    checkBypass(this.cluster, "Table.queryPage");
     checkOptions(options, [...INDEX_RANGE, ...RESULT, ...READ, "token"]);
     const { limit, token, signal } = options;
     const query = { ...indexQuery(options, this.format), ...resultQuery(options), limit, token };
@@ -274,6 +291,7 @@ export class Table<T = unknown> {
 
   /** Counts the items that `query` would return. */
   async queryCount(index: string, options: IndexRangeOptions & ReadOptions): Promise<number> {
+    checkBypass(this.cluster, "Table.queryCount");
     checkOptions(options, [...INDEX_RANGE, ...READ]);
     return await this.sum(`${this.index(index)}/items`, indexQuery(options, this.format), options);
   }
@@ -283,6 +301,7 @@ export class Table<T = unknown> {
    * an IncompleteRangeDeleteError if it fails after it may have deleted some.
    */
   async deleteRange(options: DeleteRangeOptions): Promise<number> {
+    checkBypass(this.cluster, "Table.deleteRange");
     checkOptions(options, [...RANGE, "all", "token", "signal"]);
     const all = options.all === true ? true : undefined;
     const query = { ...rangeQuery(options, this.format), all };
@@ -307,33 +326,48 @@ export class Table<T = unknown> {
     }
   }
 
-  /** Creates an index on dotted paths. Queries wait until it has been built in the background. */
+  /**
+   * Creates an index on dotted paths. Unless it is synchronous or unique, it is built in the
+   * background, and queries wait until it is complete.
+   */
   async createIndex(
     name: string,
     fields: readonly string[],
     options: IndexOptions = {},
   ): Promise<void> {
-    checkOptions(options, ["scope", "existOk", "signal"]);
-    const { scope = "local", existOk, signal } = options;
-    const request = { method: "POST", path: `${this.path}/indexes`, signal };
-    const acceptedCode = existOk ? "index_exists" : undefined;
-    do {
-      // Unlike an attempt to create the index, listing needs no administrator.
-      const index = existOk && (await this.indexes({ signal })).find((each) => each.name === name);
-      if (!index) continue;
-      const actual = `${index.scope} on ${JSON.stringify(index.fields)}`;
-      if (actual === `${scope} on ${JSON.stringify(fields)}`) return;
-      const message = `index ${name} of table ${this.name} exists, and is ${actual}`;
-      throw new RejectedError(`${message}; drop it or use another name`, "index_exists");
-    } while (
-      !(await changeCatalog(this.cluster, { ...request, acceptedCode }, { name, fields, scope }))
+    checkOptions(options, ["scope", "synchronous", "unique", "existOk", "wait", "signal"]);
+    await new Indexes(this.cluster, this.name, options.signal).create(
+      name,
+      fields as string[],
+      options,
+    );
+  }
+
+  /**
+   * Waits, without a time limit, until a synchronous index is ready. Rejects with a
+   * DuplicateValueError if existing documents conflict. The index remains, and becomes ready once
+   * those in `indexDuplicates` are repaired.
+   */
+  async waitForIndex(name: string, options: IndexWaitOptions = {}): Promise<void> {
+    checkOptions(options, ["onProgress", "signal"]);
+    await new Indexes(this.cluster, this.name, options.signal).waitFor(name, options.onProgress);
+  }
+
+  /** Returns the conflicts that prevent an index from becoming ready, or the first `limit`. */
+  async indexDuplicates(
+    name: string,
+    options: CallOptions & { limit?: number } = {},
+  ): Promise<Duplicate[]> {
+    checkOptions(options, ["limit", "signal"]);
+    return await new Indexes(this.cluster, this.name, options.signal).duplicates(
+      name,
+      options.limit,
     );
   }
 
   async indexes(options: CallOptions = {}): Promise<Index[]> {
     checkOptions(options, ["signal"]);
-    const request = { method: "GET", path: `${this.path}/indexes`, headers: {}, ...options };
-    return json<{ indexes: Index[] }>(await this.cluster.send(request)).indexes;
+    return await new Indexes(this.cluster, this.name, options.signal).list();
   }
 
   async dropIndex(name: string, options: DropOptions = {}): Promise<void> {
@@ -416,7 +450,7 @@ export class Table<T = unknown> {
   }
 
   private index(name: string): string {
-    return `${this.path}/indexes/${encodeURIComponent(name)}`;
+    return indexPath(this.name, name);
   }
 
   private item(key: TypedKey, query: Query): string {
@@ -452,7 +486,7 @@ export class Table<T = unknown> {
     try {
       return json(await this.cluster.write(request), this.format);
     } catch (error) {
-      throw error instanceof ConditionError ? error.about(this.name, key) : error;
+      throw isItemError(error) ? error.about(this.name, key) : error;
     }
   }
 

@@ -6,11 +6,23 @@ import {
   type FailureReason,
   GamutError,
   hasCode,
+  isItemError,
   RejectedError,
+  UnavailableError,
 } from "./errors.js";
 import { filterJson } from "./filter.js";
+import { Indexes } from "./indexes.js";
 import { EXACT, parse, stringify } from "./json.js";
 import { type Key, keyJson, parseKey, storedKey, type TypedKey } from "./keys.js";
+import { keyBounds, RangeRead, type RangeReadOptions } from "./range-read.js";
+import {
+  INDEX_RANGE,
+  type IndexRangeOptions,
+  RANGE,
+  type RangeOptions,
+  RESULT,
+  type ResultOptions,
+} from "./ranges.js";
 import type { Cluster, Session } from "./retry.js";
 import { Table } from "./table.js";
 import {
@@ -32,6 +44,7 @@ import {
 } from "./values.js";
 
 const PATH = "/v1/transactions";
+const KEY_COUNT_MAX = 500;
 
 /** A buffered write. Its numbers are ExactNumbers, so that a change on the client rounds none. */
 type Action = ItemJson & { ttl?: string; delete?: boolean; change?: ChangeJson };
@@ -41,7 +54,8 @@ interface Slot {
   table: string;
   key: Key;
   /** The key as the application first specified it, for errors. */
-  givenKey: TypedKey;
+  givenKey?: TypedKey;
+  /** A read of the whole item. A scan or query with `select` records only the version. */
   read?: Promise<Item<unknown> | undefined>;
   /** The version that was read; null if the item did not exist. */
   version?: string | null;
@@ -62,6 +76,10 @@ export class Transaction {
   private readonly slots = new Map<string, Slot>();
   /** The failed conditions that this client has detected itself. */
   private readonly failures = new Set<unknown>();
+  private readonly ranges: { read: RangeRead; results: Slot[] }[] = [];
+  /** Whether two reads of a key have returned different versions. */
+  private isOutdated = false;
+  private pendingDeletes = 0;
   private isFinished = false;
 
   /** @internal */
@@ -73,7 +91,7 @@ export class Transaction {
 
   /** Reads an item. The transaction commits only if the item is still unchanged. */
   get<T>(table: Table<T>, key: TypedKey, options: CallOptions = {}): Promise<Item<T> | undefined> {
-    return start(options, () => this.lookUp(this.slot(table.name, key), key));
+    return start(options, [], () => this.lookUp(this.slot(table.name, key), key));
   }
 
   /** Reads several items in one batch, as `get` does. Rejects if any of the reads fails. */
@@ -82,13 +100,72 @@ export class Transaction {
     keys: readonly TypedKey[],
     options: CallOptions = {},
   ): Promise<(Item<T> | undefined)[]> {
-    return start(options, () => {
+    return start(options, [], () => {
       checkKeys(keys);
       const slots = keys.map((key) => this.slot(table.name, key));
       const unread = [...new Set(slots)].filter((slot) => !slot.read && dependsOnItem(slot.action));
       if (unread.length > 0) this.readBatch(table.name, unread);
       return Promise.all(slots.map((slot, i) => this.lookUp<T>(slot, keys[i] as TypedKey)));
     });
+  }
+
+  /**
+   * Returns the matching items, or the first `limit`. The transaction commits only if the scan would
+   * still return exactly these.
+   *
+   * The results count toward the transaction's 500 keys. Rejects with a RejectedError if there are
+   * more, or if an earlier write of the transaction could change them.
+   */
+  scan<T>(
+    table: Table<T>,
+    options: RangeOptions & ResultOptions & CallOptions = {},
+  ): Promise<Item<T>[]> {
+    return start(options, [...RANGE, ...RESULT], () =>
+      this.readRange(table.name, undefined, options),
+    );
+  }
+
+  /**
+   * Queries a local or synchronous index, with the guarantees and limits of `scan`. After a query of
+   * an asynchronous global index, the transaction is rejected.
+   */
+  query<T>(
+    table: Table<T>,
+    index: string,
+    options: IndexRangeOptions & ResultOptions & CallOptions,
+  ): Promise<Item<T>[]> {
+    return start(options, [...INDEX_RANGE, ...RESULT], () =>
+      this.readRange(table.name, String(index), options),
+    );
+  }
+
+  /**
+   * Deletes the items that `scan` returns, and returns their number. The whole table requires `all`,
+   * even with `where`. Unlike other writes, it must be awaited.
+   */
+  deleteRange<T>(
+    table: Table<T>,
+    options: RangeOptions & CallOptions & { all?: boolean },
+  ): Promise<number> {
+    const count: Promise<number> = start(options, [...RANGE, "all"], async () => {
+      const { all, ...range } = options;
+      if ((all === true) === keyBounds(range).size > 0) {
+        throw new TypeError("specify either a range of keys, or all for the whole table");
+      }
+      this.pendingDeletes++;
+      try {
+        const items = await this.readRange(table.name, undefined, range);
+        for (const { key } of items) this.delete(table, key);
+        return items.length;
+      } finally {
+        this.pendingDeletes--;
+      }
+    }).catch((error: unknown) => {
+      // Unlike that of a read, the failure is an unhandled rejection if this run can still commit.
+      if (this.isFinished || this.isOutdated) count.catch(() => undefined);
+      throw error;
+    });
+    return count;
   }
 
   put<T>(
@@ -125,15 +202,91 @@ export class Transaction {
     if (dependsOnItem(action)) {
       const found = await this.read(slot);
       this.checkActive();
-      item = record(slot, found);
+      item = this.record(slot, found);
       // The change is still sent, because only the node knows the item's remaining TTL.
       if (action?.change) item = { document: this.apply(slot, item, action.change) };
     }
     return item && parseItem(storedKey(key), parse(stringify(item), this.cluster.format));
   }
 
+  private async readRange<T>(
+    table: string,
+    index: string | undefined,
+    options: RangeReadOptions & CallOptions,
+  ): Promise<Item<T>[]> {
+    this.checkActive();
+    const read = new RangeRead(table, index, options, this.cluster.format);
+    const writes = [...this.slots.values()].filter((slot) => slot.table === table && slot.action);
+    const earlier = new Map(writes.map((slot) => [slot, slot.action as Action]));
+    const limit = Math.min(options.limit ?? Infinity, KEY_COUNT_MAX + 1);
+    const given = { ...options, limit, level: "linearizable", signal: this.signal };
+    const [handle, items] = [this.table(table), [] as Item<unknown>[]];
+    const found =
+      index === undefined ? handle.scan(given as RangeOptions) : handle.query(index, given);
+    for await (const item of found) items.push(item);
+    read.complete(items);
+    const results = items.map((item) => this.storedSlot(table, item.key));
+    if (new Set([...results, ...this.usedSlots()]).size > KEY_COUNT_MAX) {
+      const message =
+        `with the results from table ${table}, the transaction would have more than` +
+        ` ${KEY_COUNT_MAX} keys; specify a limit or a narrower range`;
+      throw new RejectedError(message, "limit_exceeded");
+    }
+    await this.rejectIfAffected(read, new Set(results), earlier);
+    options.signal?.throwIfAborted();
+    this.checkActive();
+    const copies = items.map((item, i) => {
+      const slot = results[i] as Slot;
+      const json = this.record(slot, item);
+      if (!read.isProjected) slot.read ??= Promise.resolve(item);
+      return parseItem<T>(parseKey(keyJson(item.key)), parse(stringify(json), this.cluster.format));
+    });
+    this.ranges.push({ read, results });
+    return copies;
+  }
+
+  /** Rejects a range read that would have other results after the given buffered writes. */
+  private async rejectIfAffected(
+    read: RangeRead,
+    results: Set<Slot>,
+    writes: Map<Slot, Action>,
+  ): Promise<void> {
+    let fields: string[] | undefined;
+    for (const [slot, action] of writes) {
+      if (!results.has(slot)) {
+        if (action.delete || !read.coversKey(slot.key)) continue;
+        if (read.index !== undefined) {
+          fields ??= (await new Indexes(this.cluster, read.table, this.signal).describe(read.index))
+            .fields;
+        }
+        let { document } = action;
+        if (action.change) {
+          const found = await this.read(slot);
+          this.checkActive();
+          document = this.apply(slot, this.record(slot, found), action.change);
+        }
+        if (!read.coversValue(document, fields ?? [])) continue;
+      }
+      const reason = "its earlier write could change the results of a range; read the range first";
+      throw new RejectedError(aborted(slot, reason), "invalid_request");
+    }
+  }
+
+  /** Makes the commit depend on an item that was read, and returns the item as JSON. */
+  private record(slot: Slot, item: Item<unknown> | undefined): ItemJson | undefined {
+    const version = item?.version ?? null;
+    if (slot.version !== undefined && slot.version !== version) {
+      this.isOutdated = true;
+      const message = "an item has changed between two reads, so the transaction runs again";
+      throw new UnavailableError(message, "transaction_conflict", { cause: "conflict" });
+    }
+    slot.version = version;
+    const expires = item?.expires?.toISOString();
+    return item && { ...valueJson(item.value), version: item.version, expires };
+  }
+
   private table(name: string): Table {
-    return new Table(name, this.cluster, this.session, EXACT);
+    return new Table(name, this.cluster, this.session, true);
   }
 
   private read(slot: Slot): Promise<Item<unknown> | undefined> {
@@ -166,17 +319,21 @@ export class Transaction {
     const details = { cause, reason, currentVersion: slot.version };
     const error = new ConditionError(aborted(slot, reason), "condition_not_met", details);
     this.failures.add(error);
-    return error.about(slot.table, slot.givenKey);
+    return error.about(slot.table, slot.givenKey ?? slot.key);
   }
 
   /** Returns whether a failed condition may be due to an item that changed after its read. */
   private async isStale(error: unknown, slot?: Slot): Promise<boolean> {
-    const reads = this.reads();
-    if (!(error instanceof ConditionError) || reads.length === 0) return false;
-    const hasOtherCauses = slot?.action?.change ?? slot?.condition.ifFields;
+    if (!isItemError(error) || this.reads().length + this.ranges.length === 0) return false;
+    // The items that follow the keys are ranges.
+    if (!slot && error.details.item !== undefined) return true;
+    const hasOtherCauses =
+      slot?.action?.change ??
+      slot?.condition.ifFields ??
+      ["duplicate", "size"].includes(error.details.cause ?? "");
     if (slot?.version !== undefined && !hasOtherCauses) return true;
     // The error reports only one item, whose write may have been computed from any of the reads.
-    return await this.hasChanged(reads);
+    return await this.hasChanged();
   }
 
   /**
@@ -185,20 +342,35 @@ export class Transaction {
    */
   async runsAgain(error: unknown): Promise<boolean> {
     this.isFinished = true;
-    const reads = this.reads();
-    if ((error instanceof GamutError && !this.failures.has(error)) || reads.length < 2)
-      return false;
-    return await this.hasChanged(reads).catch(() => false);
+    if (this.isOutdated) return true;
+    if (error instanceof GamutError && !this.failures.has(error)) return false;
+    // The function's error may be the result of a phantom, so a failed check replaces it.
+    if (this.ranges.length > 0) return await this.hasChanged();
+    return this.reads().length > 1 && (await this.hasChanged().catch(() => false));
   }
 
   private reads(): Slot[] {
     return [...this.slots.values()].filter((slot) => slot.version !== undefined);
   }
 
-  /** Returns whether an item may have changed after it was read. */
-  private async hasChanged(reads: Slot[]): Promise<boolean> {
+  /** Returns the keys of the commit: the writes, and then the other reads. */
+  private usedSlots(): Slot[] {
+    const writes = [...this.slots.values()].filter((slot) => slot.action);
+    return [...writes, ...this.reads().filter((slot) => !slot.action)];
+  }
+
+  /** Returns a request with the keys, which include all reads, and with the ranges. */
+  private body(slots: Slot[], itemJson: (slot: Slot) => object): string {
+    const ranges = this.ranges.map(({ read, results }) =>
+      read.json(results.map((slot) => slots.indexOf(slot))),
+    );
+    return stringify({ items: [...slots.map(itemJson), ...ranges] });
+  }
+
+  /** Returns whether an item or range may have changed after it was read. */
+  private async hasChanged(): Promise<boolean> {
     const { signal } = this;
-    const body = stringify({ items: reads.map(checkJson) });
+    const body = this.body(this.reads(), checkJson);
     try {
       await this.cluster.send({ method: "POST", path: PATH, headers: {}, body, signal });
       return false;
@@ -214,11 +386,17 @@ export class Transaction {
   }
 
   private slot(table: string, givenKey: TypedKey): Slot {
+    const slot = this.storedSlot(table, givenKey);
+    slot.givenKey ??= givenKey;
+    return slot;
+  }
+
+  private storedSlot(table: string, key: TypedKey): Slot {
     this.checkActive();
-    const encoded = keyJson(givenKey);
+    const encoded = keyJson(key);
     const id = JSON.stringify([table, encoded]);
     // The key is a copy, so that the application can reuse its buffer.
-    const slot = this.slots.get(id) ?? { table, key: parseKey(encoded), givenKey, condition: {} };
+    const slot = this.slots.get(id) ?? { table, key: parseKey(encoded), condition: {} };
     this.slots.set(id, slot);
     return slot;
   }
@@ -272,22 +450,26 @@ export class Transaction {
    */
   async commit(): Promise<boolean> {
     this.isFinished = true;
-    const writes = [...this.slots.values()].filter((slot) => slot.action);
-    const slots = [...writes, ...this.reads().filter((slot) => !slot.action)];
-    if (slots.length === 0) return true;
+    if (this.isOutdated) return false;
+    if (this.pendingDeletes > 0) {
+      throw new TypeError("the function returned before deleteRange had finished; await it");
+    }
+    const slots = this.usedSlots();
+    if (slots.length + this.ranges.length === 0) return true;
     try {
-      for (const slot of writes) {
-        if (slot.replaced) this.apply(slot, record(slot, await this.read(slot)), slot.replaced);
+      for (const slot of slots) {
+        if (slot.replaced)
+          this.apply(slot, this.record(slot, await this.read(slot)), slot.replaced);
       }
-      const body = stringify({ items: slots.map((slot) => this.itemJson(slot)) });
+      const body = this.body(slots, (slot) => this.itemJson(slot));
       const { session, signal } = this;
       await this.cluster.write({ method: "POST", path: PATH, headers: {}, body, session, signal });
       return true;
     } catch (error) {
-      const slot = error instanceof ConditionError ? slots[error.details.item ?? -1] : undefined;
+      const slot = isItemError(error) ? slots[error.details.item ?? -1] : undefined;
       if (hasCode(error, "transaction_conflict") || (await this.isStale(error, slot))) return false;
-      throw slot
-        ? (error as ConditionError).about(slot.table, slot.givenKey)
+      throw slot && isItemError(error)
+        ? error.about(slot.table, slot.givenKey ?? slot.key)
         : withKey(error, slots);
     }
   }
@@ -308,7 +490,7 @@ export class Transaction {
   }
 }
 
-function aborted({ table, givenKey }: Slot, reason: string): string {
+function aborted({ table, key, givenKey = key }: Slot, reason: string): string {
   const text = inspect(givenKey, { breakLength: Infinity });
   return `transaction aborted by key ${text} of table ${table}: ${reason}`;
 }
@@ -322,9 +504,9 @@ function withKey(error: unknown, slots: Slot[]): unknown {
 }
 
 /** Starts a read, which a function may leave unawaited if it no longer needs the result. */
-function start<R>(options: CallOptions, read: () => Promise<R>): Promise<R> {
+function start<R>(options: CallOptions, allowed: string[], read: () => Promise<R>): Promise<R> {
   const result = (async () => {
-    checkOptions(options, ["signal"]);
+    checkOptions(options, [...allowed, "signal"]);
     options.signal?.throwIfAborted();
     return await abortable(read(), options.signal);
   })();
@@ -335,13 +517,6 @@ function start<R>(options: CallOptions, read: () => Promise<R>): Promise<R> {
 /** Returns whether the value of a key, after its buffered write, depends on the stored item. */
 function dependsOnItem(action: Action | undefined): boolean {
   return action === undefined || action.change !== undefined;
-}
-
-/** Makes the commit depend on an item that was read, and returns the item as JSON. */
-function record(slot: Slot, item: Item<unknown> | undefined): ItemJson | undefined {
-  slot.version = item?.version ?? null;
-  const expires = item?.expires?.toISOString();
-  return item && { ...valueJson(item.value), version: item.version, expires };
 }
 
 /** Returns an item that requires a key to be as it was read. */

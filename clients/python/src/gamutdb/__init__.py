@@ -8,11 +8,12 @@ from ._async import (
     AsyncTransaction,
     connect_async,
 )
-from ._catalog import Index, TableInfo
+from ._catalog import Duplicate, Index, TableInfo
 from ._config import ConnectOptions
 from ._errors import (
     ChangesGoneError,
     ConditionError,
+    DuplicateValueError,
     FencedError,
     GamutError,
     IncompleteRangeDeleteError,
@@ -42,6 +43,8 @@ __all__ = [
     "ConditionError",
     "ConnectOptions",
     "Consumer",
+    "Duplicate",
+    "DuplicateValueError",
     "FencedError",
     "GamutError",
     "IncompleteRangeDeleteError",

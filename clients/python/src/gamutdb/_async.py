@@ -17,8 +17,8 @@ from math import inf
 from time import monotonic
 from typing import Any, Generic, Literal, Self, TypeVar, Unpack, overload
 
-from . import _catalog
-from ._catalog import Index, TableInfo
+from . import _bypass, _catalog
+from ._catalog import Duplicate, Index, TableInfo
 from ._client import BaseClient
 from ._config import Config, ConnectOptions
 from ._consumers import LOCK_WAIT_SECONDS, TICK_SECONDS, BaseConsumer, Delivery, Run
@@ -48,6 +48,8 @@ from ._values import (
     RangeOptions,
     Returning,
     ScanOptions,
+    TransactionQueryOptions,
+    TransactionScanOptions,
     Ttl,
     V,
     WriteOptions,
@@ -148,6 +150,7 @@ class AsyncClient(BaseClient):
         Unlike a transaction, it does not fail under contention. The tables must support
         transactions.
         """
+        _bypass.check(self._cluster)
         return await self._run(read_all(self._cluster, self._session, items))
 
     def consumer(self, name: str, *, start: str = "start", lease: float = 10) -> "AsyncConsumer":
@@ -173,8 +176,13 @@ class AsyncClient(BaseClient):
         fails the transaction once the reads are known to be unchanged. A commit that an unavailable
         partition aborts is retried.
 
-        Scans and queries are not part of the transaction, and neither are calls on a table.
+        A run with a scan or query is always validated. If that is not possible, the caller receives
+        the reason instead of the error of `body`.
+
+        Calls on a table or on this client are not part of the transaction. Inside `body`, they log
+        a warning, or fail with the option `strict_transactions`.
         """
+        _bypass.check(self._cluster)
         retries = Retries(self._cluster)
         while True:
             transaction = AsyncTransaction(self)
@@ -265,9 +273,14 @@ class AsyncTable(Generic[V]):
         self._model = model
         self._operations = TableOperations(client._cluster, name, client._session, model)
 
+    def _direct(self) -> TableOperations:
+        """Returns the operations for a call that is not part of a transaction."""
+        _bypass.check(self._client._cluster)
+        return self._operations
+
     async def get(self, key: Key, *, level: str | None = None) -> Item[V] | None:
         """Returns an item, or None if it does not exist."""
-        return await self._client._run(self._operations.get(key, level))
+        return await self._client._run(self._direct().get(key, level))
 
     @overload
     async def put(
@@ -289,7 +302,7 @@ class AsyncTable(Generic[V]):
 
         With `returning`, the result also has the `"old"` or `"new"` item.
         """
-        return await self._client._run(self._operations.put(key, value, options, returning))
+        return await self._client._run(self._direct().put(key, value, options, returning))
 
     @overload
     async def delete(
@@ -306,7 +319,7 @@ class AsyncTable(Generic[V]):
 
         With `returning`, the result also has the `"old"` or `"new"` item.
         """
-        return await self._client._run(self._operations.delete(key, options, returning))
+        return await self._client._run(self._direct().delete(key, options, returning))
 
     async def change(
         self,
@@ -317,7 +330,7 @@ class AsyncTable(Generic[V]):
         **options: Unpack[WriteOptions],
     ) -> Changed[V]:
         """Updates fields of a document atomically. `returning` adds the old or new item."""
-        return await self._client._run(self._operations.change(key, change, options, returning))
+        return await self._client._run(self._direct().change(key, change, options, returning))
 
     async def increment(
         self,
@@ -329,36 +342,36 @@ class AsyncTable(Generic[V]):
         ttl: Ttl | None = None,
     ) -> Number | None:
         """Adds to a number or counter. Returns the result if the table's strategy knows it."""
-        operation = self._operations.increment(key, amount, at_least, at_most, ttl)
+        operation = self._direct().increment(key, amount, at_least, at_most, ttl)
         return await self._client._run(operation)
 
     async def get_many(
         self, keys: Iterable[Key], *, level: str | None = None
     ) -> list[Item[V] | None | GamutError]:
         """Reads a batch of any size. Each key has its own result, which can be an error."""
-        return await self._client._run(self._operations.get_many(keys, level))
+        return await self._client._run(self._direct().get_many(keys, level))
 
     async def put_many(
         self, items: Mapping[Any, V], **options: Unpack[BatchOptions]
     ) -> list[str | GamutError]:
         """Writes a batch of any size, not atomically. Each result is a version or an error."""
-        return await self._client._run(self._operations.put_many(items, options))
+        return await self._client._run(self._direct().put_many(items, options))
 
     def scan(
         self, *, limit: int | None = None, **options: Unpack[ScanOptions]
     ) -> AsyncIterator[Item[V]]:
         """Iterates over the matching items, or the first `limit`, fetching them page by page."""
-        return AsyncioIterator(self._operations.scan(limit, options), self._client._run)
+        return AsyncioIterator(self._direct().scan(limit, options), self._client._run)
 
     async def scan_page(
         self, *, limit: int = 100, token: str | None = None, **options: Unpack[ScanOptions]
     ) -> Page[V]:
         """Returns one page of a scan. Pass its `token` to read the next page."""
-        return await self._client._run(self._operations.scan_page(limit, token, options))
+        return await self._client._run(self._direct().scan_page(limit, token, options))
 
     async def count(self, **options: Unpack[CountOptions]) -> int:
         """Counts the items of a scan on the nodes. The count is not a snapshot."""
-        return await self._client._run(self._operations.count(options))
+        return await self._client._run(self._direct().count(options))
 
     async def delete_range(
         self, *, all: bool = False, token: str | None = None, **options: Unpack[RangeOptions]
@@ -368,13 +381,13 @@ class AsyncTable(Generic[V]):
         The whole table requires `all=True`, even with `where`. After an
         `IncompleteRangeDeleteError`, pass its `token` to resume.
         """
-        return await self._client._run(self._operations.delete_range(all, token, options))
+        return await self._client._run(self._direct().delete_range(all, token, options))
 
     def query(
         self, index: str, *, limit: int | None = None, **options: Unpack[QueryOptions]
     ) -> AsyncIterator[Item[V]]:
         """Iterates over the items that an index finds. Use a tuple for several fields."""
-        return AsyncioIterator(self._operations.query(index, limit, options), self._client._run)
+        return AsyncioIterator(self._direct().query(index, limit, options), self._client._run)
 
     async def query_page(
         self,
@@ -385,27 +398,52 @@ class AsyncTable(Generic[V]):
         **options: Unpack[QueryOptions],
     ) -> Page[V]:
         """Returns one page of a query. Pass its `token` to read the next page."""
-        return await self._client._run(self._operations.query_page(index, limit, token, options))
+        return await self._client._run(self._direct().query_page(index, limit, token, options))
 
     async def query_count(self, index: str, **options: Unpack[QueryCountOptions]) -> int:
         """Counts the items of a query on the nodes. The count is not a snapshot."""
-        return await self._client._run(self._operations.query_count(index, options))
+        return await self._client._run(self._direct().query_count(index, options))
 
     async def create_index(
         self,
         name: str,
         fields: str | Sequence[str],
         *,
-        scope: Literal["local", "global"] = "local",
+        scope: Literal["local", "global"] | None = None,
+        unique: bool = False,
+        synchronous: bool = False,
         exist_ok: bool = False,
+        wait: bool = True,
     ) -> None:
-        """Creates an index of one or more dotted paths.
+        """Creates an index of one or more dotted paths. By default, it is local.
 
-        `exist_ok` accepts an existing index only if it has the same fields and scope.
+        A `synchronous` index is global, and is updated in the same commit as its documents. A
+        `unique` index is synchronous, and rejects duplicates with `DuplicateValueError`. Unless
+        `wait` is false, creating either kind ends with `wait_for_index`.
+
+        `exist_ok` accepts an existing index only if it has the same definition.
         """
-        cluster = self._client._cluster
-        operation = _catalog.create_index(cluster, self.name, name, fields, scope, exist_ok)
-        await self._client._run(operation)
+        index = _catalog.define_index(name, fields, scope, synchronous, unique)
+        operation = _catalog.create_index(self._client._cluster, self.name, index, exist_ok, wait)
+        await self._client._run_concurrently(operation)
+
+    async def wait_for_index(
+        self, name: str, *, progress: Callable[[Index], object] | None = None
+    ) -> None:
+        """Waits, without a time limit, until a synchronous index is ready.
+
+        `progress` receives the index at least once, and about twice a second during a long build.
+        If existing documents conflict, this raises `DuplicateValueError`. The index remains, and
+        becomes ready once those in `index_duplicates` are repaired.
+        """
+        operation = _catalog.wait_for_index(self._client._cluster, self.name, name, progress)
+        await self._client._run_concurrently(operation)
+
+    async def index_duplicates(self, name: str, *, limit: int | None = None) -> list[Duplicate]:
+        """Returns the conflicts that prevent an index from becoming ready, or the first `limit`."""
+        return await self._client._run(
+            _catalog.duplicates(self._client._cluster, self.name, name, limit)
+        )
 
     async def indexes(self) -> list[Index]:
         """Returns the definitions of the table's indexes."""
@@ -461,9 +499,82 @@ class AsyncTransaction(TransactionBuffer):
         """Reads several items as `get` does, in one batch."""
         return await self._client._run(self._get_many(table, keys))
 
+    @overload
+    async def scan(
+        self,
+        table: AsyncTable[T],
+        *,
+        limit: int | None = None,
+        **options: Unpack[TransactionScanOptions],
+    ) -> list[Item[T]]: ...
+    @overload
+    async def scan(
+        self,
+        table: NamedTable | str,
+        *,
+        limit: int | None = None,
+        **options: Unpack[TransactionScanOptions],
+    ) -> list[Item]: ...
+    async def scan(
+        self,
+        table: NamedTable | str,
+        *,
+        limit: int | None = None,
+        **options: Unpack[TransactionScanOptions],
+    ) -> list[Item]:
+        """Returns the matching items, or the first `limit`. The transaction commits only if the
+        scan would still return exactly these.
+
+        The results count toward the transaction's 500 keys. Raises `RejectedError` if there are
+        more, or if an earlier write of the transaction could change them.
+        """
+        return await self._client._run(self._scan(table, limit, options))
+
+    @overload
+    async def query(
+        self,
+        table: AsyncTable[T],
+        index: str,
+        *,
+        limit: int | None = None,
+        **options: Unpack[TransactionQueryOptions],
+    ) -> list[Item[T]]: ...
+    @overload
+    async def query(
+        self,
+        table: NamedTable | str,
+        index: str,
+        *,
+        limit: int | None = None,
+        **options: Unpack[TransactionQueryOptions],
+    ) -> list[Item]: ...
+    async def query(
+        self,
+        table: NamedTable | str,
+        index: str,
+        *,
+        limit: int | None = None,
+        **options: Unpack[TransactionQueryOptions],
+    ) -> list[Item]:
+        """Queries a local or synchronous index, with the guarantees and limits of `scan`.
+
+        After a query of an asynchronous global index, the transaction is rejected.
+        """
+        return await self._client._run(self._query(table, index, limit, options))
+
+    async def delete_range(
+        self, table: NamedTable | str, *, all: bool = False, **options: Unpack[RangeOptions]
+    ) -> int:
+        """Deletes the items that `scan` returns, and returns their number.
+
+        The whole table requires `all=True`, even with `where`.
+        """
+        return await self._client._run(self._delete_range(table, all, options))
+
     async def _execute(self, body: Callable[["AsyncTransaction"], Awaitable[T]]) -> T:
         try:
-            return await body(self)
+            with _bypass.running(self._cluster, body):
+                return await body(self)
         finally:
             self._is_finished = True
 

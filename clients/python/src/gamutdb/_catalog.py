@@ -2,15 +2,17 @@
 
 import logging
 import re
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
 from datetime import timedelta
-from typing import Any
+from itertools import count
+from typing import Any, Literal
 from urllib.parse import quote
 
 from . import _json
-from ._errors import GamutError, RejectedError
-from ._retry import Cluster, Request
+from ._errors import DuplicateValueError, GamutError, RejectedError, UnknownOutcomeError
+from ._keys import Key, parse_key
+from ._retry import Cluster, Request, backoff
 from ._steps import Operation
 from ._values import plain, ttl_text
 
@@ -46,6 +48,23 @@ class Index:
     name: str
     fields: tuple[str, ...]
     scope: str
+    synchronous: bool = False
+    unique: bool = False
+    state: Literal["building", "conflicts", "ready"] | None = field(default=None, compare=False)
+    """The state of a synchronous index. Queries require `"ready"`."""
+    indexed: int | None = field(default=None, compare=False)
+    """The number of items that the build has processed. Only `wait_for_index` reports it."""
+
+
+@dataclass(frozen=True, slots=True)
+class Duplicate:
+    """Documents that prevent a synchronous index from becoming ready."""
+
+    values: tuple[Any, ...]
+    """The value of each indexed field, which all of the documents have."""
+    keys: list[Key]
+    oversized: bool
+    """Whether the documents are instead too large for the index. `values` is then empty."""
 
 
 def table_path(name: str) -> str:
@@ -148,29 +167,116 @@ def drop_table(cluster: Cluster, name: str, missing_ok: bool) -> Operation[None]
     yield from _change(cluster, request, "no_such_table" if missing_ok else None)
 
 
+def _index_path(table: str, name: str) -> str:
+    return f"{table_path(table)}/indexes/{quote(name, safe='')}"
+
+
+def _parse_index(json: Mapping[str, Any]) -> Index:
+    flags = json.get("synchronous", False), json.get("unique", False)
+    progress = json.get("state"), json.get("indexed")
+    return Index(json["name"], tuple(json["fields"]), json["scope"], *flags, *progress)
+
+
+def define_index(
+    name: str, fields: str | Sequence[str], scope: str | None, synchronous: bool, unique: bool
+) -> Index:
+    synchronous = bool(synchronous or unique)
+    if synchronous and scope not in (None, "global"):
+        raise ValueError("a synchronous or unique index is global; omit scope")
+    paths = (fields,) if isinstance(fields, str) else tuple(fields)
+    default = "global" if synchronous else "local"
+    return Index(name, paths, default if scope is None else scope, synchronous, bool(unique))
+
+
 def indexes(cluster: Cluster, table: str) -> Operation[list[Index]]:
     found = (yield from _get(cluster, table_path(table) + "/indexes"))["indexes"]
-    return [Index(each["name"], tuple(each["fields"]), each["scope"]) for each in found]
+    return list(map(_parse_index, found))
+
+
+def describe_index(cluster: Cluster, table: str, name: str) -> Operation[Index]:
+    return _parse_index((yield from _get(cluster, _index_path(table, name))))
 
 
 def create_index(
-    cluster: Cluster, table: str, name: str, fields: str | Sequence[str], scope: str, exist_ok: bool
+    cluster: Cluster, table: str, wanted: Index, exist_ok: bool, wait: bool
 ) -> Operation[None]:
-    wanted = Index(name, (fields,) if isinstance(fields, str) else tuple(fields), scope)
-    request = Request("POST", table_path(table) + "/indexes", body=_json.dumps(wanted))
     # Unlike an attempt to create the index, listing needs no administrator.
-    if exist_ok and wanted in (yield from indexes(cluster, table)):
+    if not (exist_ok and wanted in (yield from indexes(cluster, table))):
+        yield from _add_index(cluster, table, wanted, exist_ok)
+    if not (wanted.synchronous and wait):
         return
-    if (yield from _change(cluster, request, "index_exists" if exist_ok else None)):
-        return
+    try:
+        yield from wait_for_index(cluster, table, wanted.name, None)
+    except DuplicateValueError:
+        raise
+    except GamutError as error:
+        message = f"index {plain(wanted.name)} was created, but may not be ready: {error}"
+        raise UnknownOutcomeError(message, "unknown_outcome") from error
+
+
+def _add_index(cluster: Cluster, table: str, wanted: Index, exist_ok: bool) -> Operation[None]:
+    target = table_path(table) + "/indexes"
+    body: dict[str, Any] = {"name": wanted.name, "fields": wanted.fields, "scope": wanted.scope}
+    if wanted.synchronous:
+        target += "?waitMillis=0"
+        body |= {"synchronous": True, "unique": wanted.unique}
+    request = Request("POST", target, body=_json.dumps(body), starts_job=True)
+    try:
+        if (yield from _change(cluster, request, "index_exists" if exist_ok else None)):
+            return
+    except DuplicateValueError:
+        return  # The index exists, and its build has already found conflicts.
     if wanted not in (yield from indexes(cluster, table)):
         raise RejectedError(
-            f"index {plain(name)} of table {plain(table)} exists with other fields or another"
-            " scope; drop it, or use another name",
+            f"index {plain(wanted.name)} of table {plain(table)} exists with another definition;"
+            " drop it, or use another name",
             "index_exists",
         )
 
 
+def wait_for_index(
+    cluster: Cluster, table: str, name: str, progress: Callable[[Index], object] | None
+) -> Operation[None]:
+    for polls in count():
+        index = yield from describe_index(cluster, table, name)
+        if progress:
+            progress(index)
+        if index.state in (None, "ready"):
+            return
+        # After the last repair, the state remains until the build checks the index again.
+        if index.state == "conflicts" and (
+            found := (yield from duplicates(cluster, table, name, 1))
+        ):
+            problem = "are too large for it" if found[0].oversized else "have the same values"
+            error = DuplicateValueError(
+                f"index {index.name} of table {plain(table)} is not ready: documents {problem},"
+                f" such as {found[0].keys[:2]}; repair those that index_duplicates lists",
+                "duplicate_value",
+                {"index": index.name},
+            )
+            error.table = plain(table)
+            raise error
+        yield backoff(polls + 2)
+
+
+def duplicates(
+    cluster: Cluster, table: str, name: str, limit: int | None
+) -> Operation[list[Duplicate]]:
+    if limit is not None and limit < 1:
+        raise ValueError(f"limit must be positive, not {limit}")
+    found: list[Duplicate] = []
+    query = ""
+    while True:
+        request = Request("GET", f"{_index_path(table, name)}/duplicates{query}")
+        page = cluster.loads((yield from cluster.send(request)).body)
+        for each in page["duplicates"]:
+            keys = list(map(parse_key, each["keys"]))
+            found.append(Duplicate(tuple(each["values"]), keys, each["oversized"]))
+        if page["token"] is None or (limit and len(found) >= limit):
+            return found[:limit]
+        query = "?token=" + quote(page["token"], safe="")
+
+
 def drop_index(cluster: Cluster, table: str, name: str, missing_ok: bool) -> Operation[None]:
-    request = Request("DELETE", f"{table_path(table)}/indexes/{quote(name, safe='')}")
+    request = Request("DELETE", _index_path(table, name))
     yield from _change(cluster, request, "no_such_index" if missing_ok else None)

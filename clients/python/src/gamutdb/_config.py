@@ -28,6 +28,9 @@ class ConnectOptions(TypedDict, total=False):
     `float` unless that would lose digits. `"decimal"` is the same as `decimals=True`."""
     integers: Literal["int", "float", "decimal"]
     """The type of every other number. Set both options to the same type to get only that type."""
+    strict_transactions: bool
+    """Whether a read or write inside a transaction's function that bypasses the transaction raises
+    `RejectedError`. By default, it logs a warning once for each call site."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,6 +64,7 @@ class Config:
             raise ValueError('fractions must be "float" or "decimal"; integers can also be "int"')
         if options.get("decimals") and self.fractions != "decimal":
             raise ValueError("decimals=True contradicts fractions; specify only one of them")
+        self.strict_transactions = options.get("strict_transactions", False)
         self.tls: ssl.SSLContext | None = None
         self.credentials = options.get("credentials")
         if self.credentials is not None:

@@ -4,6 +4,8 @@ from collections.abc import Mapping
 from traceback import walk_tb
 from typing import Any
 
+from ._keys import Key, parse_key
+
 
 class GamutError(Exception):
     """The base class of all errors. `code` is one of the error codes in the manual."""
@@ -60,6 +62,28 @@ class ConditionError(RejectedError):
         return self.details.get("currentVersion")
 
 
+class DuplicateValueError(RejectedError):
+    """A write would violate a unique index, or existing documents prevent an index's build."""
+
+    table: str | None = None
+    """The name of the table."""
+    key: Any = None
+    """The key that was to be written, as the application specified it; None for a build."""
+
+    @property
+    def index(self) -> str:
+        """The name of the index."""
+        return str(self.details["index"])
+
+    @property
+    def existing_key(self) -> Key | None:
+        """The key of the document that has the value, as a scan returns it; None for a build."""
+        names = {"key": "existingKey", "sort": "existingSort"}
+        names |= {f"{name}Base64": f"{member}Base64" for name, member in names.items()}
+        json = {name: self.details[it] for name, it in names.items() if it in self.details}
+        return parse_key(json) if json else None
+
+
 class FencedError(RejectedError):
     """The lock of the write has a newer holder."""
 
@@ -92,13 +116,14 @@ _CLASSES: dict[str, type[GamutError]] = {
     "overloaded": UnavailableError,
     "body_timeout": UnavailableError,
     "condition_not_met": ConditionError,
+    "duplicate_value": DuplicateValueError,
     "fenced": FencedError,
     "lock_held": LockHeldError,
     "changes_gone": ChangesGoneError,
 }
 
 # Replicated state decides these, after checking whether an earlier attempt was applied.
-_CONCLUSIVE = frozenset({"condition_not_met", "fenced", "transaction_conflict"})
+_CONCLUSIVE = frozenset({"condition_not_met", "duplicate_value", "fenced", "transaction_conflict"})
 
 
 def from_json(error: Mapping[str, Any]) -> GamutError:
@@ -110,8 +135,8 @@ def from_json(error: Mapping[str, Any]) -> GamutError:
 
 
 def locate(error: GamutError, table: str, key: Any) -> GamutError:
-    """Records which item a failed condition belongs to, and returns the error."""
-    if isinstance(error, ConditionError):
+    """Records which item a failed condition or constraint belongs to, and returns the error."""
+    if isinstance(error, ConditionError | DuplicateValueError):
         error.table, error.key = table, key
     return error
 

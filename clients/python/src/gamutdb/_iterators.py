@@ -55,6 +55,15 @@ class Cursor(Generic[T]):
             if self._has_more:
                 self.elements, self._token, self._has_more = deque(page), token, token is not None
 
+    def remaining(self) -> Operation[list[T]]:
+        """Fetches all remaining pages, and returns their elements."""
+        found: list[T] = []
+        while self.needs_page():
+            yield from self._fetch()
+            found += self.elements
+            self.elements.clear()
+        return found
+
     def end(self, error: BaseException | type[BaseException]) -> NoReturn:
         self.elements, self._has_more = deque(), False
         raise error

@@ -1,6 +1,8 @@
 """Keys, and the text of typed values that sorts like them. All clients use the same encoding."""
 
 import re
+from base64 import b64decode
+from collections.abc import Mapping
 from datetime import UTC, date, datetime
 from typing import Any, TypeVar, overload
 from uuid import UUID
@@ -70,6 +72,12 @@ def split_key(key: Key) -> tuple[bytes, bytes]:
             " group the values of one part, as in (room, (day, id))"
         )
     return encode_part(key[0]), encode_part(key[1])
+
+
+def parse_key(json: Mapping[str, Any]) -> Key:
+    key: str | bytes = json["key"] if "key" in json else b64decode(json["keyBase64"])
+    sort: str | bytes = json.get("sort") or b64decode(json.get("sortBase64", ""))
+    return (key, sort) if sort else key
 
 
 @overload

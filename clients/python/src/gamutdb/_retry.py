@@ -76,6 +76,8 @@ class Request:
     """Whether a write is sent again after an attempt that may have been applied."""
     tolerated: str | None = None
     """An error code that the caller treats as success, also after a lost response."""
+    starts_job: bool = False
+    """Whether status 202 is a success. For any other request, only a proxy returns it."""
     is_release: bool = False
     """Whether the request releases a lock, which a closed client still does."""
     timeout: float | None = None
@@ -378,7 +380,7 @@ class Cluster:
             self._round_trip = int(millis) / 1000
         if request.session and "gamut-session" in result.headers:
             request.session.token = result.headers["gamut-session"]
-        if result.status in (200, 300):
+        if result.status in (200, 300) or (result.status == 202 and request.starts_job):
             if result.media_type == "text/html":
                 message = f"{address.authority} returned a web page; check the address and proxy"
                 return UnknownOutcomeError(message, "unknown_outcome")

@@ -9,8 +9,8 @@ from contextlib import AbstractContextManager, closing, nullcontext, suppress
 from math import inf
 from typing import Any, Generic, Literal, Self, TypeVar, Unpack, overload
 
-from . import _catalog
-from ._catalog import Index, TableInfo
+from . import _bypass, _catalog
+from ._catalog import Duplicate, Index, TableInfo
 from ._client import BaseClient
 from ._config import Config, ConnectOptions
 from ._consumers import LOCK_WAIT_SECONDS, TICK_SECONDS, BaseConsumer, Delivery, Reading, Run
@@ -40,6 +40,8 @@ from ._values import (
     RangeOptions,
     Returning,
     ScanOptions,
+    TransactionQueryOptions,
+    TransactionScanOptions,
     Ttl,
     V,
     WriteOptions,
@@ -119,6 +121,7 @@ class Client(BaseClient):
         Unlike a transaction, it does not fail under contention. The tables must support
         transactions.
         """
+        _bypass.check(self._cluster)
         return self._run(read_all(self._cluster, self._session, items))
 
     def consumer(self, name: str, *, start: str = "start", lease: float = 10) -> "Consumer":
@@ -144,8 +147,13 @@ class Client(BaseClient):
         fails the transaction once the reads are known to be unchanged. A commit that an unavailable
         partition aborts is retried.
 
-        Scans and queries are not part of the transaction, and neither are calls on a table.
+        A run with a scan or query is always validated. If that is not possible, the caller receives
+        the reason instead of the error of `body`.
+
+        Calls on a table or on this client are not part of the transaction. Inside `body`, they log
+        a warning, or fail with the option `strict_transactions`.
         """
+        _bypass.check(self._cluster)
         retries = Retries(self._cluster)
         while True:
             transaction = Transaction(self)
@@ -235,9 +243,14 @@ class Table(Generic[V]):
         self._model = model
         self._operations = TableOperations(client._cluster, name, client._session, model)
 
+    def _direct(self) -> TableOperations:
+        """Returns the operations for a call that is not part of a transaction."""
+        _bypass.check(self._client._cluster)
+        return self._operations
+
     def get(self, key: Key, *, level: str | None = None) -> Item[V] | None:
         """Returns an item, or None if it does not exist."""
-        return self._client._run(self._operations.get(key, level))
+        return self._client._run(self._direct().get(key, level))
 
     @overload
     def put(
@@ -259,7 +272,7 @@ class Table(Generic[V]):
 
         With `returning`, the result also has the `"old"` or `"new"` item.
         """
-        return self._client._run(self._operations.put(key, value, options, returning))
+        return self._client._run(self._direct().put(key, value, options, returning))
 
     @overload
     def delete(
@@ -276,7 +289,7 @@ class Table(Generic[V]):
 
         With `returning`, the result also has the `"old"` or `"new"` item.
         """
-        return self._client._run(self._operations.delete(key, options, returning))
+        return self._client._run(self._direct().delete(key, options, returning))
 
     def change(
         self,
@@ -287,7 +300,7 @@ class Table(Generic[V]):
         **options: Unpack[WriteOptions],
     ) -> Changed[V]:
         """Updates fields of a document atomically. `returning` adds the old or new item."""
-        return self._client._run(self._operations.change(key, change, options, returning))
+        return self._client._run(self._direct().change(key, change, options, returning))
 
     def increment(
         self,
@@ -299,36 +312,36 @@ class Table(Generic[V]):
         ttl: Ttl | None = None,
     ) -> Number | None:
         """Adds to a number or counter. Returns the result if the table's strategy knows it."""
-        operation = self._operations.increment(key, amount, at_least, at_most, ttl)
+        operation = self._direct().increment(key, amount, at_least, at_most, ttl)
         return self._client._run(operation)
 
     def get_many(
         self, keys: Iterable[Key], *, level: str | None = None
     ) -> list[Item[V] | None | GamutError]:
         """Reads a batch of any size. Each key has its own result, which can be an error."""
-        return self._client._run(self._operations.get_many(keys, level))
+        return self._client._run(self._direct().get_many(keys, level))
 
     def put_many(
         self, items: Mapping[Any, V], **options: Unpack[BatchOptions]
     ) -> list[str | GamutError]:
         """Writes a batch of any size, not atomically. Each result is a version or an error."""
-        return self._client._run(self._operations.put_many(items, options))
+        return self._client._run(self._direct().put_many(items, options))
 
     def scan(
         self, *, limit: int | None = None, **options: Unpack[ScanOptions]
     ) -> Iterator[Item[V]]:
         """Iterates over the matching items, or the first `limit`, fetching them page by page."""
-        return BlockingIterator(self._operations.scan(limit, options), self._client._run)
+        return BlockingIterator(self._direct().scan(limit, options), self._client._run)
 
     def scan_page(
         self, *, limit: int = 100, token: str | None = None, **options: Unpack[ScanOptions]
     ) -> Page[V]:
         """Returns one page of a scan. Pass its `token` to read the next page."""
-        return self._client._run(self._operations.scan_page(limit, token, options))
+        return self._client._run(self._direct().scan_page(limit, token, options))
 
     def count(self, **options: Unpack[CountOptions]) -> int:
         """Counts the items of a scan on the nodes. The count is not a snapshot."""
-        return self._client._run(self._operations.count(options))
+        return self._client._run(self._direct().count(options))
 
     def delete_range(
         self, *, all: bool = False, token: str | None = None, **options: Unpack[RangeOptions]
@@ -338,13 +351,13 @@ class Table(Generic[V]):
         The whole table requires `all=True`, even with `where`. After an
         `IncompleteRangeDeleteError`, pass its `token` to resume.
         """
-        return self._client._run(self._operations.delete_range(all, token, options))
+        return self._client._run(self._direct().delete_range(all, token, options))
 
     def query(
         self, index: str, *, limit: int | None = None, **options: Unpack[QueryOptions]
     ) -> Iterator[Item[V]]:
         """Iterates over the items that an index finds. Use a tuple for several fields."""
-        return BlockingIterator(self._operations.query(index, limit, options), self._client._run)
+        return BlockingIterator(self._direct().query(index, limit, options), self._client._run)
 
     def query_page(
         self,
@@ -355,27 +368,50 @@ class Table(Generic[V]):
         **options: Unpack[QueryOptions],
     ) -> Page[V]:
         """Returns one page of a query. Pass its `token` to read the next page."""
-        return self._client._run(self._operations.query_page(index, limit, token, options))
+        return self._client._run(self._direct().query_page(index, limit, token, options))
 
     def query_count(self, index: str, **options: Unpack[QueryCountOptions]) -> int:
         """Counts the items of a query on the nodes. The count is not a snapshot."""
-        return self._client._run(self._operations.query_count(index, options))
+        return self._client._run(self._direct().query_count(index, options))
 
     def create_index(
         self,
         name: str,
         fields: str | Sequence[str],
         *,
-        scope: Literal["local", "global"] = "local",
+        scope: Literal["local", "global"] | None = None,
+        unique: bool = False,
+        synchronous: bool = False,
         exist_ok: bool = False,
+        wait: bool = True,
     ) -> None:
-        """Creates an index of one or more dotted paths.
+        """Creates an index of one or more dotted paths. By default, it is local.
 
-        `exist_ok` accepts an existing index only if it has the same fields and scope.
+        A `synchronous` index is global, and is updated in the same commit as its documents. A
+        `unique` index is synchronous, and rejects duplicates with `DuplicateValueError`. Unless
+        `wait` is false, creating either kind ends with `wait_for_index`.
+
+        `exist_ok` accepts an existing index only if it has the same definition.
         """
-        cluster = self._client._cluster
-        operation = _catalog.create_index(cluster, self.name, name, fields, scope, exist_ok)
-        self._client._run(operation)
+        index = _catalog.define_index(name, fields, scope, synchronous, unique)
+        operation = _catalog.create_index(self._client._cluster, self.name, index, exist_ok, wait)
+        self._client._run_concurrently(operation)
+
+    def wait_for_index(
+        self, name: str, *, progress: Callable[[Index], object] | None = None
+    ) -> None:
+        """Waits, without a time limit, until a synchronous index is ready.
+
+        `progress` receives the index at least once, and about twice a second during a long build.
+        If existing documents conflict, this raises `DuplicateValueError`. The index remains, and
+        becomes ready once those in `index_duplicates` are repaired.
+        """
+        operation = _catalog.wait_for_index(self._client._cluster, self.name, name, progress)
+        self._client._run_concurrently(operation)
+
+    def index_duplicates(self, name: str, *, limit: int | None = None) -> list[Duplicate]:
+        """Returns the conflicts that prevent an index from becoming ready, or the first `limit`."""
+        return self._client._run(_catalog.duplicates(self._client._cluster, self.name, name, limit))
 
     def indexes(self) -> list[Index]:
         """Returns the definitions of the table's indexes."""
@@ -431,9 +467,82 @@ class Transaction(TransactionBuffer):
         """Reads several items as `get` does, in one batch."""
         return self._client._run(self._get_many(table, keys))
 
+    @overload
+    def scan(
+        self,
+        table: Table[T],
+        *,
+        limit: int | None = None,
+        **options: Unpack[TransactionScanOptions],
+    ) -> list[Item[T]]: ...
+    @overload
+    def scan(
+        self,
+        table: NamedTable | str,
+        *,
+        limit: int | None = None,
+        **options: Unpack[TransactionScanOptions],
+    ) -> list[Item]: ...
+    def scan(
+        self,
+        table: NamedTable | str,
+        *,
+        limit: int | None = None,
+        **options: Unpack[TransactionScanOptions],
+    ) -> list[Item]:
+        """Returns the matching items, or the first `limit`. The transaction commits only if the
+        scan would still return exactly these.
+
+        The results count toward the transaction's 500 keys. Raises `RejectedError` if there are
+        more, or if an earlier write of the transaction could change them.
+        """
+        return self._client._run(self._scan(table, limit, options))
+
+    @overload
+    def query(
+        self,
+        table: Table[T],
+        index: str,
+        *,
+        limit: int | None = None,
+        **options: Unpack[TransactionQueryOptions],
+    ) -> list[Item[T]]: ...
+    @overload
+    def query(
+        self,
+        table: NamedTable | str,
+        index: str,
+        *,
+        limit: int | None = None,
+        **options: Unpack[TransactionQueryOptions],
+    ) -> list[Item]: ...
+    def query(
+        self,
+        table: NamedTable | str,
+        index: str,
+        *,
+        limit: int | None = None,
+        **options: Unpack[TransactionQueryOptions],
+    ) -> list[Item]:
+        """Queries a local or synchronous index, with the guarantees and limits of `scan`.
+
+        After a query of an asynchronous global index, the transaction is rejected.
+        """
+        return self._client._run(self._query(table, index, limit, options))
+
+    def delete_range(
+        self, table: NamedTable | str, *, all: bool = False, **options: Unpack[RangeOptions]
+    ) -> int:
+        """Deletes the items that `scan` returns, and returns their number.
+
+        The whole table requires `all=True`, even with `where`.
+        """
+        return self._client._run(self._delete_range(table, all, options))
+
     def _execute(self, body: Callable[["Transaction"], T]) -> T:
         try:
-            return body(self)
+            with _bypass.running(self._cluster, body):
+                return body(self)
         finally:
             self._is_finished = True
 

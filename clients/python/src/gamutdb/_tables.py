@@ -13,7 +13,7 @@ from ._catalog import table_path
 from ._errors import GamutError, IncompleteRangeDeleteError, RejectedError, UnavailableError, locate
 from ._filters import filter_json
 from ._iterators import Cursor
-from ._keys import Key, split_key
+from ._keys import Key, parse_key, split_key
 from ._retry import SILENCE_SECONDS, Cluster, Request, Session
 from ._steps import Operation
 from ._values import (
@@ -44,7 +44,6 @@ from ._values import (
     key_json,
     parse_change,
     parse_item,
-    parse_key,
     parse_time,
     plain,
     present,

@@ -1,15 +1,16 @@
-"""Optimistic transactions: buffered writes, committed if the items that were read are unchanged."""
+"""Optimistic transactions: buffered writes, committed if all that was read is unchanged."""
 
 import inspect
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping, Sequence
 from copy import deepcopy
 from dataclasses import replace
 from time import monotonic
 from typing import Any, Unpack
 
-from . import _editor, _json
+from . import _catalog, _editor, _json
 from ._errors import (
     ConditionError,
+    DuplicateValueError,
     GamutError,
     RejectedError,
     UnavailableError,
@@ -18,6 +19,7 @@ from ._errors import (
 )
 from ._filters import matches
 from ._keys import Key, split_key
+from ._range_reads import RangeRead, key_bounds
 from ._retry import Cluster, Request, Session, backoff
 from ._steps import Operation
 from ._tables import NamedTable, TableOperations, key_list, model_of, name_of
@@ -26,6 +28,9 @@ from ._values import (
     Change,
     Condition,
     Item,
+    RangeOptions,
+    TransactionQueryOptions,
+    TransactionScanOptions,
     Ttl,
     as_model,
     change_json,
@@ -33,13 +38,21 @@ from ._values import (
     condition_json,
     key_json,
     parse_item,
+    plain,
     present,
     ttl_text,
     value_json,
 )
 
 _PATH = "/v1/transactions"
+_KEY_COUNT_MAX = 500
 _Slot = tuple[str, tuple[bytes, bytes]]
+
+
+def _failed_slot(error: GamutError, slots: list[_Slot]) -> _Slot | None:
+    """Returns the key that the error of a commit identifies. Ranges follow the keys."""
+    position: int = error.details.get("item", len(slots))
+    return slots[position] if position < len(slots) else None
 
 
 class Retries:
@@ -68,6 +81,11 @@ class TransactionBuffer:
         self._session = session
         self._is_finished = False
         self._reads: dict[_Slot, Item | None] = {}
+        self._projected: set[_Slot] = set()
+        """The reads that have the item's version, but only some of its fields."""
+        self._ranges: list[RangeRead] = []
+        self._is_outdated = False
+        """Whether two reads of a key have returned different versions."""
         self._actions: dict[_Slot, dict[str, Any]] = {}
         self._conditions: dict[_Slot, dict[str, Any]] = {}
         self._keys: dict[_Slot, Key] = {}
@@ -119,7 +137,7 @@ class TransactionBuffer:
         return slot
 
     def _located(self, error: GamutError, slot: _Slot) -> GamutError:
-        return locate(error, slot[0], self._keys[slot])
+        return locate(error, slot[0], self._keys.get(slot, slot[1]))
 
     def _failure(self, slot: _Slot, reason: str, why: str, **details: Any) -> GamutError:
         message = f"transaction aborted: {self._keys[slot]!r} of table {slot[0]}: {why}"
@@ -218,16 +236,128 @@ class TransactionBuffer:
         for slot, result in zip(unread, results, strict=True):
             if isinstance(result, GamutError):
                 raise result
-            self._reads.setdefault(slot, result)
+            self._record(slot, result)
         return [self._current(slot, key, model_of(table)) for slot, key in wanted]
 
     def _needs_read(self, slot: _Slot) -> bool:
         action = self._actions.get(slot)
-        return slot not in self._reads and (action is None or "change" in action)
+        return not self._has_value(slot) and (action is None or "change" in action)
+
+    def _has_value(self, slot: _Slot) -> bool:
+        return slot in self._reads and slot not in self._projected
 
     def _read(self, slot: _Slot) -> Operation[None]:
         operations = TableOperations(self._cluster, slot[0], self._session)
-        self._reads.setdefault(slot, (yield from operations.get(slot[1], "linearizable")))
+        self._record(slot, (yield from operations.get(slot[1], "linearizable")))
+
+    def _record(self, slot: _Slot, item: Item | None) -> None:
+        """Records a read of a whole item, unless a concurrent read has already done so."""
+        if not self._has_value(slot):
+            self._require_version(slot, item)
+            self._reads[slot] = item
+            self._projected.discard(slot)
+
+    def _require_version(self, slot: _Slot, item: Item | None) -> None:
+        """Ends this run if a read contradicts an earlier read of the same key."""
+        if slot in self._reads and self._version(slot) != (item and item.version):
+            self._is_outdated = True
+            message = "an item has changed between two reads, so the transaction runs again"
+            raise UnavailableError(message, "transaction_conflict", {"cause": "conflict"})
+
+    def _scan(
+        self, table: NamedTable | str, limit: int | None, options: TransactionScanOptions
+    ) -> Operation[list[Item]]:
+        check_options(options, TransactionScanOptions.__optional_keys__)
+        return self._read_range(table, None, limit, options)
+
+    def _query(
+        self,
+        table: NamedTable | str,
+        index: str,
+        limit: int | None,
+        options: TransactionQueryOptions,
+    ) -> Operation[list[Item]]:
+        check_options(options, TransactionQueryOptions.__optional_keys__)
+        return self._read_range(table, plain(index), limit, options)
+
+    def _delete_range(
+        self, table: NamedTable | str, everything: bool, options: RangeOptions
+    ) -> Operation[int]:
+        check_options(options, RangeOptions.__optional_keys__)
+        if bool(everything) == bool(key_bounds(options)):
+            raise ValueError("specify either a range of keys, or all=True for the whole table")
+        items = yield from self._read_range(name_of(table), None, None, options)
+        for item in items:
+            self.delete(table, item.key)
+        return len(items)
+
+    def _read_range(
+        self,
+        table: NamedTable | str,
+        index: str | None,
+        limit: int | None,
+        options: Mapping[str, Any],
+    ) -> Operation[list[Item]]:
+        self._check_active()
+        read, model = RangeRead(name_of(table), index, options), model_of(table)
+        if model and read.is_projected:
+            raise ValueError("select returns partial documents; use a table without a model")
+        earlier = {slot: it for slot, it in self._actions.items() if slot[0] == read.table}
+        operations = TableOperations(self._cluster, read.table, self._session)
+        count = _KEY_COUNT_MAX + 1 if limit is None else min(limit, _KEY_COUNT_MAX + 1)
+        given: Any = {**options, "level": "linearizable"}
+        cursor = (
+            operations.scan(count, given)
+            if index is None
+            else operations.query(index, count, given)
+        )
+        results = yield from cursor.remaining()
+        read.complete(results, limit)
+        slots = [(read.table, key) for key in read.keys]
+        if len({*slots, *self._reads, *self._actions}) > _KEY_COUNT_MAX:
+            raise RejectedError(
+                f"with the results from table {read.table}, the transaction would have more than"
+                f" {_KEY_COUNT_MAX} keys; specify a limit or a narrower range",
+                "limit_exceeded",
+            )
+        yield from self._reject_if_affected(read, earlier)
+        self._check_active()
+        for slot, item in zip(slots, results, strict=True):
+            self._require_version(slot, item)
+            if not read.is_projected:
+                self._record(slot, item)
+            elif slot not in self._reads:
+                self._reads[slot] = item
+                self._projected.add(slot)
+        self._ranges.append(read)
+        return [as_model(deepcopy(item), model) for item in results]
+
+    def _reject_if_affected(
+        self, read: RangeRead, writes: Mapping[_Slot, dict[str, Any]]
+    ) -> Operation[None]:
+        """Rejects a range read that would have other results after the given buffered writes."""
+        returned = set(read.keys)
+        fields: Sequence[str] = ()
+        for slot, action in writes.items():
+            if slot[1] not in returned:
+                if "delete" in action or not read.covers_key(slot[1]):
+                    continue
+                if read.index is not None and not fields:
+                    index = yield from _catalog.describe_index(
+                        self._cluster, read.table, read.index
+                    )
+                    fields = index.fields
+                if "change" in action:
+                    if not self._has_value(slot):
+                        yield from self._read(slot)
+                    action = self._changed(slot, action["change"], self._reads[slot])
+                if not read.covers_value(parse_item(slot[1], action).value, fields):
+                    continue
+            raise RejectedError(
+                f"the transaction's earlier write to {self._keys[slot]!r} of table {read.table}"
+                " could change the results of this range; read the range before the write",
+                "invalid_request",
+            )
 
     def _current(self, slot: _Slot, key: Key, model: type | None) -> Item | None:
         """Returns an item with the transaction's own writes."""
@@ -268,16 +398,25 @@ class TransactionBuffer:
         condition = {"ifVersion": version} if version else {"ifAbsent": True}
         return {"table": slot[0], **key_json(slot[1]), **condition}
 
+    def _body(self, items: Mapping[_Slot, dict[str, Any]]) -> bytes:
+        """Returns a request with the items, which include all reads, and with the ranges."""
+        positions = {slot: position for position, slot in enumerate(items)}
+        return _json.dumps(
+            {"items": [*items.values(), *(it.json(positions) for it in self._ranges)]}
+        )
+
     def _commit(self, retries: Retries) -> Operation[bool]:
         """Returns False if the transaction must run again."""
         slots = list({**self._actions, **self._reads})
-        if not slots:
+        if not slots and not self._ranges:
             return True
-        for slot, _, _ in self._assertions:
-            if slot not in self._reads:
-                yield from self._read(slot)
         try:
-            body = _json.dumps({"items": [self._item(slot) for slot in slots]})
+            for slot, _, _ in self._assertions:
+                if not self._has_value(slot):
+                    yield from self._read(slot)
+            if self._is_outdated:
+                raise UnavailableError("an item has changed", "transaction_conflict")
+            body = self._body({slot: self._item(slot) for slot in slots})
             for slot, change, fields in self._assertions:
                 written = self._changed(slot, change, self._reads[slot])
                 if fields:
@@ -289,34 +428,44 @@ class TransactionBuffer:
             if error.code != "transaction_conflict" and not (
                 yield from self._is_stale(error, slots)
             ):
-                if "item" in error.details:
-                    self._located(error, slots[error.details["item"]])
+                if slot_at_fault := _failed_slot(error, slots):
+                    self._located(error, slot_at_fault)
                 raise
         yield retries.next_pause()
         return False
 
     def _runs_again(self, error: Exception, retries: Retries) -> Operation[bool]:
         """Returns whether the function may have failed because its reads do not fit together."""
-        try:
+        if is_interruption(error):
+            return False
+        if not self._is_outdated:
             # The client evaluates some changes itself, possibly on outdated items.
             is_final = isinstance(error, GamutError) and error is not self._last_failure
             read_count_min = 1 if error is self._last_failure else 2
-            if is_final or len(self._reads) < read_count_min or is_interruption(error):
+            if is_final or (len(self._reads) < read_count_min and not self._ranges):
                 return False
-            if not (yield from self._has_changed()):
+            try:
+                if not (yield from self._has_changed()):
+                    return False
+            except GamutError:
+                if self._ranges:
+                    raise  # The function's error may be the result of a phantom.
                 return False
-        except GamutError:
-            return False
         yield retries.next_pause()
         return True
 
     def _is_stale(self, error: RejectedError, slots: list[_Slot]) -> Operation[bool]:
         """Returns whether a failed condition may be due to an item that changed after its read."""
-        if not isinstance(error, ConditionError) or not self._reads:
+        if not isinstance(error, ConditionError | DuplicateValueError):
             return False
-        slot = slots[error.details["item"]] if "item" in error.details else None
+        if not self._reads and not self._ranges:
+            return False
+        slot = _failed_slot(error, slots)
+        if slot is None and "item" in error.details:
+            return True  # A range has another result.
         if (
             slot is not None
+            and error.details.get("cause") not in ("duplicate", "size")
             and slot in self._reads
             and "change" not in self._actions.get(slot, {})
             and "ifFields" not in self._conditions.get(slot, {})
@@ -326,8 +475,8 @@ class TransactionBuffer:
         return (yield from self._has_changed())
 
     def _has_changed(self) -> Operation[bool]:
-        """Returns whether an item may have changed after it was read."""
-        body = _json.dumps({"items": [self._check(each) for each in self._reads]})
+        """Returns whether an item or range may have changed after it was read."""
+        body = self._body({slot: self._check(slot) for slot in self._reads})
         try:
             yield from self._cluster.send(Request("POST", _PATH, body=body))
         except RejectedError as check:

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Generic, Literal, Protocol, TypedDict, Ty
 from . import _models
 from ._errors import SiblingsError
 from ._filters import Field, Filter, filter_json
-from ._keys import Key, KeyPart, split_key
+from ._keys import Key, KeyPart, parse_key, split_key
 
 if TYPE_CHECKING:
     import typing_extensions
@@ -78,13 +78,21 @@ class CountOptions(RangeOptions, total=False):
     level: str
 
 
-class ScanOptions(CountOptions, total=False):
+class ResultOptions(TypedDict, total=False):
     descending: bool
     select: Sequence[Field]
     """The fields to return of each document."""
 
 
-class QueryCountOptions(TypedDict, total=False):
+class ScanOptions(CountOptions, ResultOptions):
+    pass
+
+
+class TransactionScanOptions(RangeOptions, ResultOptions):
+    pass
+
+
+class IndexRangeOptions(TypedDict, total=False):
     """Values of the indexed fields: strings, numbers, booleans, dates, times or UUIDs."""
 
     equal: Any
@@ -94,13 +102,18 @@ class QueryCountOptions(TypedDict, total=False):
     end: Any
     """The exclusive upper bound of the next field."""
     where: Filter
+
+
+class QueryCountOptions(IndexRangeOptions, total=False):
     level: str
 
 
-class QueryOptions(QueryCountOptions, total=False):
-    descending: bool
-    select: Sequence[Field]
-    """The fields to return of each document."""
+class QueryOptions(QueryCountOptions, ResultOptions):
+    pass
+
+
+class TransactionQueryOptions(IndexRangeOptions, ResultOptions):
+    pass
 
 
 @dataclass(frozen=True, slots=True)
@@ -325,12 +338,6 @@ def condition_json(options: Mapping[str, Any]) -> dict[str, Any]:
 
 def parse_time(text: str | None) -> datetime | None:
     return None if text is None else datetime.fromisoformat(text)
-
-
-def parse_key(json: Mapping[str, Any]) -> Key:
-    key: str | bytes = json["key"] if "key" in json else b64decode(json["keyBase64"])
-    sort: str | bytes = json.get("sort") or b64decode(json.get("sortBase64", ""))
-    return (key, sort) if sort else key
 
 
 def parse_item(key: Key, json: Mapping[str, Any]) -> Item:
