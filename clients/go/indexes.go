@@ -26,6 +26,8 @@ type Index struct {
 	State string `json:"state,omitempty"`
 	// Indexed is the number of items that the build has processed. Only WaitForIndex reports it.
 	Indexed int64 `json:"indexed,omitempty"`
+	// Percent is an estimate of the completed share of the build, reported with Indexed.
+	Percent int `json:"percent,omitempty"`
 }
 
 // Duplicate lists documents that prevent a synchronous index from becoming ready.
@@ -34,6 +36,8 @@ type Duplicate struct {
 	// type json.Number.
 	Values []any
 	Keys   []Key
+	// MoreKeys reports that more documents have these values than the 100 in Keys.
+	MoreKeys bool
 	// Oversized reports that the documents are instead too large for the index. Values is then empty.
 	Oversized bool
 }
@@ -43,7 +47,7 @@ func (i Index) definition() Index {
 	if i.Synchronous = i.Synchronous || i.Unique; i.Synchronous {
 		i.Scope = cmp.Or(i.Scope, "global")
 	}
-	i.Scope, i.State, i.Indexed = cmp.Or(i.Scope, "local"), "", 0
+	i.Scope, i.State, i.Indexed, i.Percent = cmp.Or(i.Scope, "local"), "", 0, 0
 	return i
 }
 

@@ -20,6 +20,8 @@ export interface Index {
   state?: "building" | "conflicts" | "ready";
   /** The number of items that the build has processed. Only `waitForIndex` reports it. */
   indexed?: number;
+  /** With `indexed`, an estimate of the completed share of the build. */
+  percent?: number;
 }
 
 export interface IndexOptions extends CallOptions {
@@ -45,6 +47,8 @@ export interface Duplicate {
   /** The value of each indexed field, which all of the documents have. */
   values: (string | Numeric | boolean)[];
   keys: Key[];
+  /** Whether more documents have these values than the 100 in `keys`. */
+  moreKeys: boolean;
   /** Whether the documents are instead too large for the index. `values` is then empty. */
   oversized: boolean;
 }

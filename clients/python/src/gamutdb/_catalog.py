@@ -54,6 +54,8 @@ class Index:
     """The state of a synchronous index. Queries require `"ready"`."""
     indexed: int | None = field(default=None, compare=False)
     """The number of items that the build has processed. Only `wait_for_index` reports it."""
+    percent: int | None = field(default=None, compare=False)
+    """With `indexed`, an estimate of the completed share of the build."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,6 +65,8 @@ class Duplicate:
     values: tuple[Any, ...]
     """The value of each indexed field, which all of the documents have."""
     keys: list[Key]
+    more_keys: bool
+    """Whether more documents have these values than the 100 in `keys`."""
     oversized: bool
     """Whether the documents are instead too large for the index. `values` is then empty."""
 
@@ -173,7 +177,7 @@ def _index_path(table: str, name: str) -> str:
 
 def _parse_index(json: Mapping[str, Any]) -> Index:
     flags = json.get("synchronous", False), json.get("unique", False)
-    progress = json.get("state"), json.get("indexed")
+    progress = json.get("state"), json.get("indexed"), json.get("percent")
     return Index(json["name"], tuple(json["fields"]), json["scope"], *flags, *progress)
 
 
@@ -271,7 +275,9 @@ def duplicates(
         page = cluster.loads((yield from cluster.send(request)).body)
         for each in page["duplicates"]:
             keys = list(map(parse_key, each["keys"]))
-            found.append(Duplicate(tuple(each["values"]), keys, each["oversized"]))
+            found.append(
+                Duplicate(tuple(each["values"]), keys, each["moreKeys"], each["oversized"])
+            )
         if page["token"] is None or (limit and len(found) >= limit):
             return found[:limit]
         query = "?token=" + quote(page["token"], safe="")

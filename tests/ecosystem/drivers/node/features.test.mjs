@@ -363,3 +363,59 @@ test("a consumer continues past siblings, and saves its position once they are m
   await table.put("k", 6, { context: (await table.get("k")).context });
   assert.deepEqual(await drain(table, 6), [6]);
 });
+
+test("a function never sees two versions of a key", async (t) => {
+  const table = await db.createTable("t", { partitions: 1 });
+  await table.put("k", { n: 1, m: 1 });
+  const seen = [];
+  await db.transaction(async (tx) => {
+    seen.push((await tx.scan(table, { select: ["n"] }))[0].value);
+    if (seen.length === 1) await other(t).table("t").put("k", { n: 2, m: 2 });
+    const item = await tx.get(table, "k").catch((error) => ({ value: error.code }));
+    seen.push(item.value);
+  });
+  assert.deepEqual(seen, [{ n: 1 }, "transaction_conflict", { n: 2 }, { n: 2, m: 2 }]);
+});
+
+test("an error that cannot be validated is replaced", async () => {
+  const table = await db.createTable("t", FEED);
+  await table.createIndex("lagging", ["n"], { scope: "global" });
+  const body = async (tx) => assert.ok((await tx.query(table, "lagging", { equal: 1 })).length);
+  await assert.rejects(db.transaction(body), /asynchronous/);
+});
+
+test("a range delete that is not awaited fails the transaction", async () => {
+  const table = await db.createTable("t", { partitions: 1 });
+  const body = (tx) => (void tx.deleteRange(table, { all: true }), tx.put(table, "k", 1));
+  await assert.rejects(db.transaction(body), /await it/);
+  assert.equal(await table.count(), 0);
+});
+
+test("a bypass is logged once for each call site", async () => {
+  const table = await db.createTable("t", { partitions: 1 });
+  for (let i = 0; i < 2; i++) {
+    await db.transaction(async (tx) => {
+      await table.get("a");
+      await Promise.all([table.get("b"), tx.get(table, "c"), tx.scan(table)]);
+    });
+  }
+  await table.get("d");
+  assert.equal(warnings.length, 2);
+  for (const each of warnings) assert.match(each, /^Table.get at .*features.test.mjs:\d+/);
+});
+
+test("strict mode rejects only the work of a running function", async (t) => {
+  const strict = other(t, { strictTransactions: true });
+  const table = await strict.createTable("t", { partitions: 1 });
+  let start, end, later;
+  const unrelated = new Promise((resolve) => (start = resolve)).then(() => table.put("a", 1));
+  await strict.transaction(async () => {
+    start();
+    await unrelated;
+    await assert.rejects(table.put("bypass", 1), { code: "invalid_request" });
+    later = new Promise((resolve) => (end = resolve)).then(() => table.put("b", 1));
+  });
+  end();
+  await later;
+  assert.equal(await table.count(), 2);
+});

@@ -29,6 +29,11 @@ export async function use(db: Client = new TestDatabase().db): Promise<unknown[]
     .run(orders, (change) =>
       names.put("a", `${change.after?.value.total}`, { fencedBy: change.lock }),
     );
+  await db.transaction(async (tx) => {
+    const found: Item<{ total: number }>[] = await tx.scan(orders, { within: 7, limit: 1 });
+    // @ts-expect-error A transaction always reads at the linearizable level.
+    return [found, await tx.query(orders, "by-total", { equal: 1, level: "eventual" })];
+  });
   // @ts-expect-error The value does not have the table's type.
   await orders.put(7, "text");
   // @ts-expect-error There is no such operator.
