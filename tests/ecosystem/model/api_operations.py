@@ -1,10 +1,19 @@
 """The model of the operations of HTTP and gRPC that not every client has."""
 
+from collections import defaultdict
 from dataclasses import dataclass
 
 from . import database
-from .database import OPERATIONS, decode, operation, outcome
-from .documents import canonical, fail_if, loads, reject_if
+from .database import (
+    OPERATIONS,
+    GlobalIndex,
+    SynchronousIndex,
+    UniqueIndex,
+    decode,
+    operation,
+    outcome,
+)
+from .documents import canonical, fail_if, index_entries, loads, reject_if
 from .patterns import AnyOrder, Json, OneOf, Pattern, require
 
 UNIT_MILLIS = {"h": 3_600_000, "d": 86_400_000}
@@ -19,10 +28,6 @@ class Each(Pattern):
     def match(self, bindings, actual):
         require(isinstance(actual, list), self, actual)
         bindings.match([self.element] * len(actual), actual)
-
-
-class GlobalIndex(list):
-    """The fields of a global index."""
 
 
 def in_millis(options):
@@ -88,12 +93,27 @@ def conditional_get(db, table, key, match=None, none_match=()):
 
 @operation
 def commit(db, parts):
-    """Sends one transaction, which starts with a put. At most one of its checks may fail."""
+    """Sends one transaction, which starts with a put. At most one of its checks may fail.
+
+    A `scan` or `query` lists the positions of its results in `if_only`.
+    """
+    deletes = []
     for item, part in enumerate(parts):
-        condition = {name: part[name] for name in part if name.startswith("if_")}
-        checked = outcome(db.table(part["table"]).check, part["key"], **condition)
-        reject_if("error" in checked, "condition_not_met", item=item)
-    database.transaction(db, [part for part in parts if part["op"] != "check"])
+        arguments = {name: part[name] for name in part.keys() - {"op", "if_only", "all"}}
+        if part["op"] == "delete_range":
+            rows = database.scan(db, **arguments).rows
+            deletes += [{"op": "delete", "table": part["table"], "key": it["key"]} for it in rows]
+        elif "if_only" in part:
+            rows = OPERATIONS[part["op"]](db, **arguments)
+            listed = [parts[position]["key"] for position in part["if_only"]]
+            found = [row["key"] for row in rows.rows[: rows.limit]]
+            reject_if(found != listed, "condition_not_met", item=item)
+        else:
+            condition = {name: part[name] for name in part if name.startswith("if_")}
+            checked = outcome(db.table(part["table"]).check, part["key"], **condition)
+            reject_if("error" in checked, "condition_not_met", item=item)
+    writes = [part for part in parts if part["op"] in ("put", "delete", "change")]
+    database.transaction(db, deletes + writes)
     return db.table(parts[0]["table"]).current(parts[0]["key"]).version
 
 
@@ -122,9 +142,46 @@ def create_global_index(db, table, index, fields, exist_ok=False):
 
 
 @operation
+def create_synchronous_index(db, table, index, fields, unique=False, exist_ok=False, wait=True):
+    reject_if(not db.table(table).has_transactions)
+    kind = UniqueIndex if unique else SynchronousIndex
+    database.create_index(db, table, index, kind(fields), exist_ok)
+    if wait:
+        await_index(db, table, index)
+
+
+@operation
+def await_index(db, table, index):
+    """The driver reports a build that has found duplicates as `index_conflicts`."""
+    reject_if(index_duplicates(db, table, index).elements, "index_conflicts")
+
+
+@operation
+def index_duplicates(db, table, index):
+    table, owners = db.table(table), defaultdict(list)
+    reject_if(index not in table.indexes, "no_such_index")
+    fields = table.indexes[index]
+    for key, [sibling] in table.items.items() if isinstance(fields, UniqueIndex) else ():
+        for entry in index_entries(sibling.value, fields):
+            owners[entry].append(key)
+    return AnyOrder(
+        [
+            {"values": [Json(value) for _, value in entry], "keys": AnyOrder(keys)}
+            for entry, keys in owners.items()
+            if len(keys) > 1
+        ]
+    )
+
+
+@operation
 def list_indexes(db, table):
     return [
         {"name": name, "fields": it, "scope": "global" if isinstance(it, GlobalIndex) else "local"}
+        | (
+            {"synchronous": True, "unique": isinstance(it, UniqueIndex)}
+            if isinstance(it, SynchronousIndex)
+            else {}
+        )
         for name, it in db.table(table).indexes.items()
     ]
 

@@ -5,7 +5,7 @@ from decimal import Decimal
 
 from . import database, keys
 from .database import Sibling, operation
-from .documents import dumps, loads
+from .documents import dumps, loads, reject_if
 from .patterns import Json, Pattern, Rows, require
 
 
@@ -22,6 +22,21 @@ def consumer_run(db, table, name, start, count):
 @operation
 def consumer_restart(db, table, name, start):
     db.table(table).positions[name] = db.table(table).positions[start]
+
+
+@operation
+def bypass_transaction(db, table, key, is_strict):
+    """Reads from a table inside a transaction's function, with a client that may be strict."""
+    reject_if(is_strict)
+    return database.get(db, table, key)
+
+
+@operation
+def interrupted_transaction(db, steps, put, abort):
+    """Runs a `transaction`. After the steps of its first run, another client executes `put`, which
+    must conflict with them. With `abort`, only that run raises an error."""
+    database.put(db, **put)
+    return database.transaction(db, steps)
 
 
 @dataclass

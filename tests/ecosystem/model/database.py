@@ -11,6 +11,7 @@ from .patterns import AnyOrder, FencingToken, Json, OneOf, Pages, Rows, Symbol, 
 
 KEY_SIZE_MAX = 4096
 RETURNED_SIZE_MAX = 65_536
+TRANSACTION_KEYS_MAX = 500
 LEVELS = ["linearizable", "causal", "session", "bounded", "eventual", "atomic", "regular"]
 OPERATIONS = {}
 
@@ -40,6 +41,18 @@ def check_key(key):
     # Released interfaces use both codes for an empty key, and applications may match on them.
     reject_if(not key[0], OneOf(("invalid_request", "limit_exceeded")))
     reject_if(len(key[0] + key[1]) > KEY_SIZE_MAX, "limit_exceeded")
+
+
+class GlobalIndex(list):
+    """The fields of a global index."""
+
+
+class SynchronousIndex(GlobalIndex):
+    pass
+
+
+class UniqueIndex(SynchronousIndex):
+    pass
 
 
 @dataclass(eq=False)
@@ -132,8 +145,26 @@ class Table:
         fail_if(if_version not in (None, version), "version", current_version=version)
         fail_if(if_fields and not (current and matches(current.value)), "fields")
 
+    def check_unique(self, written):
+        """Rejects simultaneous writes if they add a duplicate to a unique index."""
+        for index, fields in self.indexes.items():
+            if not isinstance(fields, UniqueIndex):
+                continue
+            before = {key: index_entries(it.value, fields) for key, [it] in self.items.items()}
+            after = before | {
+                k: index_entries(it and it.value, fields) for k, it in written.items()
+            }
+            owners = tuple(
+                [part.hex() for part in other]
+                for key in written
+                for other in after
+                if other != key and after[other] & (after[key] - before.get(key, set()))
+            )
+            reject_if(owners, "duplicate_value", index=index, existing_key=OneOf(owners))
+
     def write(self, key, sibling, returning, kept=()):
         """Stores like `store`. Returns the version and, if requested, the old or new item."""
+        self.check_unique({key: sibling})
         if not returning:
             return {"version": self.store(key, sibling, kept)}
         reject_if(not self.is_ordered)
@@ -408,19 +439,34 @@ def transaction_failure(failures):
     return Rejected("condition_not_met", **fields)
 
 
+def read_range(db, draft, written, op, **arguments):
+    """Returns the rows of a scan or query, unless the transaction's earlier writes change them."""
+    table = db.table(arguments["table"])
+    reject_if(type(table.indexes.get(arguments.get("index"))) is GlobalIndex)
+    rows, with_writes = (OPERATIONS[op](each, **arguments) for each in (db, draft))
+    keys = [row["key"] for row in rows.rows[: rows.limit]]
+    reject_if(len(keys) > TRANSACTION_KEYS_MAX, "limit_exceeded")
+    reject_if(keys != [row["key"] for row in with_writes.rows[: rows.limit]])
+    reject_if(any((arguments["table"], key) in written for key in keys))
+    return rows
+
+
 @operation
 def transaction(db, steps, abort=False):
-    """Runs `get`, `get_many`, `put`, `delete` and `change` calls.
+    """Runs `get`, `get_many`, `scan`, `query`, `put`, `delete`, `change` and `delete_range` calls.
 
-    Returns the value, or null, of each `get`, and a list of them for each `get_many`. With `abort`,
-    the function finally raises its own error, which the driver reports as `aborted`.
+    Returns the value, or null, of each `get`, a list of them for each `get_many`, the items of each
+    `scan` and `query`, and the count of each `delete_range`. With `abort`, the function finally
+    raises its own error, which the driver reports as `aborted`.
     """
     reject_if(abort, "aborted")
     draft, reads, written, failures, tainted = Database(), [], {}, [], set()
     for name in sorted({step["table"] for step in steps}):
         table = db.writable(name)
         reject_if(not table.has_transactions)
-        draft.tables[name] = replace(table, items=dict(table.items), events=[])
+        # Only the final state must be unique.
+        indexes = {index: list(fields) for index, fields in table.indexes.items()}
+        draft.tables[name] = replace(table, items=dict(table.items), indexes=indexes, events=[])
 
     def read(table, key):
         current = draft.table(table).current(key)
@@ -432,6 +478,15 @@ def transaction(db, steps, abort=False):
                 reads.append(read(**step))
             case "get_many":
                 reads.append([read(step["table"], key) for key in step["keys"]])
+            case "scan" | "query" as op:
+                reads.append(read_range(db, draft, written, op, **step))
+            case "delete_range":
+                reject_if(step.pop("all", False) == bool(step.keys() - {"table", "where"}))
+                rows = read_range(db, draft, written, "scan", **step).rows
+                for row in rows:
+                    draft.table(step["table"]).store(row["key"], None)
+                    written[step["table"], row["key"]] = None
+                reads.append(len(rows))
             case op:
                 slot, result = (step["table"], step["key"]), outcome(OPERATIONS[op], draft, **step)
                 if "cause" in result:
@@ -444,6 +499,8 @@ def transaction(db, steps, abort=False):
                 written[slot] = draft.table(step["table"]).current(step["key"])
     if failures:
         raise transaction_failure(failures)
+    for name in draft.tables:
+        db.table(name).check_unique({key: it for (of, key), it in written.items() if of == name})
     for (name, key), sibling in written.items():
         db.table(name).store(key, sibling)
     return reads

@@ -38,6 +38,7 @@ CONVERSIONS = {
 }
 ERROR_TYPES = {
     "condition_not_met": gamutdb.ConditionError,
+    "duplicate_value": gamutdb.DuplicateValueError,
     "fenced": gamutdb.FencedError,
     "lock_held": gamutdb.LockHeldError,
     "changes_gone": gamutdb.ChangesGoneError,
@@ -148,6 +149,14 @@ def error_of(error):
         response["cause"] = error.reason
         response["table"] = error.table
         response["key"] = [each.hex() for each in gamutdb.Item(error.key, ()).key_bytes]
+    if isinstance(error, gamutdb.DuplicateValueError):
+        if error.existing_key is None:
+            return {"error": "index_conflicts"}
+        assert error.table and error.key is not None
+        response |= {
+            "index": error.index,
+            "existing_key": key_of(gamutdb.Item(error.existing_key, ())),
+        }
     if isinstance(error, gamutdb.ChangesGoneError):
         response["position"] = error.position
     return response
@@ -203,6 +212,10 @@ async def pages(read: Callable[..., Any], options: dict[str, Any]) -> list[list[
 
 def connect(*addresses: str, **options: Any) -> Any:
     return (gamutdb.connect_async if IS_ASYNC else gamutdb.connect)(*addresses, **options)
+
+
+def transact(db: Any, body: Callable[[Any], Any]) -> Any:
+    return db.transaction(body if IS_ASYNC else lambda tx: run_blocking(body(tx)))
 
 
 async def interrupted_range_delete(token: str | None) -> str | None:
@@ -367,12 +380,34 @@ class Driver:
     def create_global_index(self, **options: Any) -> Any:
         return self.create_index(scope=to.text("global"), **options)
 
+    def create_synchronous_index(self, **options: Any) -> Any:
+        return self.create_index(**options, **{} if "unique" in options else {"synchronous": True})
+
+    async def await_index(self, table: str, index: str) -> None:
+        seen: list[gamutdb.Index] = []
+        await result(self.db.table(table).wait_for_index(index, progress=seen.append))
+        assert seen[-1].state == "ready"
+        assert all((it.indexed is None) == (it.percent is None) for it in seen)
+
+    async def index_duplicates(self, table: str, index: str) -> list[dict[str, Any]]:
+        found = await result(self.db.table(table).index_duplicates(index))
+        assert await result(self.db.table(table).index_duplicates(index, limit=1)) == found[:1]
+        assert not any(it.more_keys or it.oversized for it in found)
+        return [
+            {
+                "values": list(map(dumps, it.values)),
+                "keys": [key_of(gamutdb.Item(key, ())) for key in it.keys],
+            }
+            for it in found
+        ]
+
     def drop_index(self, table: str, index: str, **options: Any) -> Any:
         return self.db.table(table).drop_index(index, **options)
 
     async def list_indexes(self, table: str) -> list[dict[str, Any]]:
         found = await result(self.db.table(table).indexes())
-        return [{"name": it.name, "fields": it.fields, "scope": it.scope} for it in found]
+        names = "name", "fields", "scope", "synchronous", "unique"
+        return [{name: getattr(it, name) for name in names} for it in found]
 
     async def typed_put(self, table: str, key: list[Any], record: dict[str, Any]) -> None:
         fields = {name: to.typed(each) for name, each in record.items()}
@@ -420,24 +455,56 @@ class Driver:
     def consumer_restart(self, table: str, name: str, start: str) -> Any:
         return self.db.consumer(name).restart(table, to.text(start))
 
+    async def run_steps(self, tx, steps):
+        reads = []
+        for step in steps:
+            op, arguments = step["op"], self.arguments(step)
+            if random.random() < 0.5:
+                arguments["table"] = self.db.table(arguments["table"])
+            arguments = with_bounds(arguments, to.index_bound if op == "query" else to.part)
+            found = await result(getattr(tx, op)(**arguments))
+            if op == "get":
+                assert found is None or key_of(found) == step["key"]
+                reads.append(found and value_of(found))
+            elif op == "get_many":
+                reads.append([each and value_of(each) for each in found])
+            elif op in ("scan", "query"):
+                reads.append(list(map(item_of, found)))
+            elif op == "delete_range":
+                reads.append(found)
+        return reads
+
     def transaction(self, steps, abort=False):
         async def body(tx):
-            reads = []
-            for step in steps:
-                arguments = self.arguments(step)
-                if random.random() < 0.5:
-                    arguments["table"] = self.db.table(arguments["table"])
-                item = await result(getattr(tx, step["op"])(**arguments))
-                if step["op"] == "get":
-                    assert item is None or key_of(item) == step["key"]
-                    reads.append(item and value_of(item))
-                if step["op"] == "get_many":
-                    reads.append([each and value_of(each) for each in item])
+            reads = await self.run_steps(tx, steps)
             if abort:
                 raise Aborted
             return reads
 
-        return self.db.transaction(body if IS_ASYNC else lambda tx: run_blocking(body(tx)))
+        return transact(self.db, body)
+
+    async def interrupted_transaction(self, steps, put, abort):
+        other, puts = self.reconnect(), [self.arguments(put | {"op": "put"})]
+
+        async def body(tx):
+            reads = await self.run_steps(tx, steps)
+            if puts:
+                await result(other.table(puts[0].pop("table")).put(**puts.pop()))
+                if abort:
+                    raise Aborted
+            return reads
+
+        try:
+            return await result(transact(self.db, body))
+        finally:
+            await result(other.close())
+
+    async def bypass_transaction(self, table, key, is_strict):
+        db = self.reconnect(strict_transactions=is_strict)
+        try:
+            return item_of(await result(transact(db, lambda _: result(db.table(table).get(key)))))
+        finally:
+            await result(db.close())
 
     async def read_changes(self, table, start, **options):
         table, changes = self.db.table(table), []

@@ -46,6 +46,10 @@ type call struct {
 	Fields           []string
 	Returning        string
 	Descending, All  bool
+	Unique           bool
+	Wait             *bool
+	Put              *call
+	IsStrict         bool `json:"is_strict"`
 	addition
 }
 
@@ -73,6 +77,14 @@ func (c call) table() *gamutdb.Table {
 		return c.client().Table(c.Table).AtLevel(c.Level)
 	}
 	return c.client().Table(c.Table)
+}
+
+// selector returns the table of a call, with the options of its range if there are any.
+func (c call) selector() gamutdb.Selector {
+	if selected := c.selection(); selected != nil {
+		return *selected
+	}
+	return c.table()
 }
 
 func (c call) wait() time.Duration {

@@ -19,6 +19,8 @@ func manageCatalog(c call) (any, error) {
 	index := gamutdb.Index{Name: c.Index, Fields: c.Fields, Scope: choose("", "local")}
 	if c.Op == "create_global_index" {
 		index.Scope = "global"
+	} else if c.Op == "create_synchronous_index" {
+		index.Scope, index.Unique, index.Synchronous = choose("", "global"), c.Unique, !c.Unique || choose(false, true)
 	}
 	switch {
 	case c.Op == "list_tables":
@@ -31,7 +33,10 @@ func manageCatalog(c call) (any, error) {
 		}
 		return tables, err
 	case c.Op == "list_indexes":
-		return c.table().Indexes(ctx)
+		all, err := c.table().Indexes(ctx)
+		return convert(all, func(i gamutdb.Index) object {
+			return object{"name": i.Name, "fields": i.Fields, "scope": i.Scope, "synchronous": i.Synchronous, "unique": i.Unique}
+		}), err
 	case c.Op == "alter_table":
 		return nil, c.client().AlterTable(ctx, c.Table, c.Options)
 	case c.Op == "drop_table" && c.MissingOK:
@@ -42,10 +47,25 @@ func manageCatalog(c call) (any, error) {
 		return nil, c.table().DropIndexIfExists(ctx, c.Index)
 	case c.Op == "drop_index":
 		return nil, c.table().DropIndex(ctx, c.Index)
+	case c.Wait != nil && !*c.Wait:
+		return nil, c.table().StartIndex(ctx, index)
 	case c.ExistOK:
 		return nil, c.table().CreateIndexIfAbsent(ctx, index)
 	}
 	return nil, c.table().CreateIndex(ctx, index)
+}
+
+func awaitIndex(c call) error {
+	var last gamutdb.Index
+	err := c.table().WaitForIndex(ctx, c.Index, func(index gamutdb.Index) { last = index })
+	require(err != nil || (last.State == "ready" && last.Indexed == 0 && last.Percent == 0), last)
+	return err
+}
+
+func duplicateOf(duplicate gamutdb.Duplicate) any {
+	require(!duplicate.MoreKeys && !duplicate.Oversized, duplicate)
+	text := func(value any) string { return string(must(json.Marshal(value))) }
+	return object{"values": convert(duplicate.Values, text), "keys": convert(duplicate.Keys, keyOf)}
 }
 
 func consume(c call) (any, error) {

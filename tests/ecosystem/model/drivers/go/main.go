@@ -21,6 +21,7 @@ import (
 var (
 	ctx        = context.Background()
 	errAborted = errors.New("aborted")
+	config     gamutdb.Config
 	// The client itself has the empty name.
 	sessions = map[string]*gamutdb.Client{}
 	locks    = map[string]*gamutdb.Lock{}
@@ -62,8 +63,14 @@ func execute(c call) (any, error) {
 	case "get":
 		item, err := c.table().Get(ctx, toKey(c.Key))
 		return itemOf(item), err
-	case "list_tables", "alter_table", "drop_table", "list_indexes", "create_index", "create_global_index", "drop_index":
+	case "list_tables", "alter_table", "drop_table", "list_indexes", "create_index", "create_global_index", "create_synchronous_index", "drop_index":
 		return manageCatalog(c)
+	case "await_index":
+		return nil, awaitIndex(c)
+	case "index_duplicates":
+		return collect(c.table().IndexDuplicates(ctx, c.Index), duplicateOf, 0)
+	case "bypass_transaction":
+		return bypassTransaction(c)
 	case "put", "delete", "change":
 		return write(c)
 	case "increment":
@@ -86,7 +93,7 @@ func execute(c call) (any, error) {
 		return readNumbers(c)
 	case "consumer_run", "consumer_restart":
 		return consume(c)
-	case "transaction":
+	case "transaction", "interrupted_transaction":
 		return transaction(c)
 	case "read_changes", "follow_changes":
 		return changes(c)
@@ -110,7 +117,7 @@ func connect(c call) (err error) {
 		require(errors.Is(held.Release(ctx), gamutdb.ErrLockLost), name)
 	}
 	clear(locks)
-	config := gamutdb.Config{
+	config = gamutdb.Config{
 		Addresses:   choose([]string{c.HTTP}, []string{c.HTTP, c.HTTP}, []string{c.HTTP + ", " + c.HTTP}),
 		Credentials: c.Credentials,
 		Timeout:     time.Duration(c.TimeoutMs) * time.Millisecond,
@@ -205,40 +212,6 @@ func collect[T any](elements iter.Seq2[T, error], each func(T) any, count int) (
 		}
 	}
 	return all, nil
-}
-
-func transaction(c call) (any, error) {
-	var reads []any
-	err := c.client().Transact(ctx, func(tx *gamutdb.Tx) error {
-		reads = []any{}
-		for _, step := range parse[[]call](c.Steps) {
-			switch table, key := step.table(), toKey(step.Key); step.Op {
-			case "get":
-				item, err := tx.Get(ctx, table, key)
-				if err != nil && !errors.Is(err, gamutdb.ErrNotFound) {
-					return err
-				}
-				reads = append(reads, onlyValueOf(item))
-			case "get_many":
-				items, err := tx.GetMany(ctx, table, convert(step.Keys, toKey))
-				if err != nil {
-					return err
-				}
-				reads = append(reads, convert(items, onlyValueOf))
-			case "put":
-				tx.Put(table, key, toValue(step.Value), step.writeOptions()...)
-			case "delete":
-				tx.Delete(table, key, step.writeOptions()...)
-			case "change":
-				tx.Change(table, key, step.changeSteps(), step.writeOptions()...)
-			}
-		}
-		if c.Abort {
-			return errAborted
-		}
-		return nil
-	})
-	return reads, err
 }
 
 func changes(c call) (any, error) {

@@ -170,7 +170,7 @@ func response(result any, err error) object {
 	}
 	for name, sentinel := range map[string]error{
 		"condition_not_met": gamutdb.ErrCondition, "fenced": gamutdb.ErrFenced, "lock_held": gamutdb.ErrLockHeld,
-		"changes_gone": gamutdb.ErrChangesGone, "unavailable": gamutdb.ErrUnavailable,
+		"changes_gone": gamutdb.ErrChangesGone, "unavailable": gamutdb.ErrUnavailable, "duplicate_value": gamutdb.ErrDuplicateValue,
 	} {
 		require(errors.Is(err, sentinel) == (failure.Code == name), err)
 	}
@@ -180,6 +180,15 @@ func response(result any, err error) object {
 	require(failure.Code != "unavailable" || failure.Unwrap() != nil, err)
 	require(failure.Item == nil || failure.Table != "", err)
 	require(failure.ResumeToken == "", err)
+	var duplicate *gamutdb.DuplicateValueError
+	require(failure.As(&duplicate) == (failure.Code == "duplicate_value"), err)
+	if errors.As(err, &duplicate) {
+		require(duplicate.Table != "" && duplicate.Error() == message && duplicate.Unwrap() == failure, err)
+		if duplicate.Key == (gamutdb.Key{}) {
+			return object{"error": "index_conflicts"}
+		}
+		return object{"error": failure.Code, "index": duplicate.Index, "existing_key": keyOf(duplicate.ExistingKey)}
+	}
 	return object{
 		"error": failure.Code, "message": message,
 		"current_version": orNull(failure.CurrentVersion), "position": failure.Position,

@@ -9,6 +9,7 @@ const ABORTED = new Error("aborted");
 const UNSUPPORTED = new Error("unsupported");
 const ERROR_TYPES = {
   condition_not_met: gamutdb.ConditionError,
+  duplicate_value: gamutdb.DuplicateValueError,
   fenced: gamutdb.FencedError,
   lock_held: gamutdb.LockHeldError,
   changes_gone: gamutdb.ChangesGoneError,
@@ -152,6 +153,11 @@ function eventOf(event) {
   };
 }
 
+function partsOf(key) {
+  const parts = key === undefined || Array.isArray(key) ? key : [key, ""];
+  return parts?.map((part) => Buffer.from(part).toString("hex"));
+}
+
 function errorOf(error) {
   if (error === UNSUPPORTED) return { unsupported: true };
   if (error === ABORTED) return { error: "aborted" };
@@ -159,8 +165,11 @@ function errorOf(error) {
   if (!(error instanceof (ERROR_TYPES[error.code] ?? gamutdb.RejectedError)))
     return { failure: error.stack };
   const { code, message, currentVersion = null, position, reason, table } = error;
-  const parts = error.key === undefined || Array.isArray(error.key) ? error.key : [error.key, ""];
-  const key = parts?.map((part) => Buffer.from(part).toString("hex"));
+  const { index, existingKey } = error;
+  if (code === "duplicate_value") {
+    assert(table && (error.key === undefined) === (existingKey === undefined));
+    if (existingKey === undefined) return { error: "index_conflicts" };
+  }
   return {
     error: code,
     message,
@@ -168,7 +177,9 @@ function errorOf(error) {
     position,
     cause: reason,
     table,
-    key,
+    key: partsOf(error.key),
+    index,
+    existing_key: partsOf(existingKey),
   };
 }
 
@@ -194,6 +205,24 @@ async function pagesOf(read, options) {
 
 function createIndex({ table, index, fields, ...options }) {
   return table.createIndex(index, fields, withSignal(options));
+}
+
+async function runSteps(tx, calls) {
+  const reads = [];
+  for (const call of calls.map(convert)) {
+    const { op, table, index, key, keys, value, steps, initial, ...options } = call;
+    const range = () => ({ ...withBounds(options, index ? indexBound : to.part), signal });
+    if (op === "get") reads.push(valueOf(await tx.get(table, key, withSignal())));
+    if (op === "get_many")
+      reads.push((await tx.getMany(table, keys.map(to.key), withSignal())).map(valueOf));
+    if (op === "scan") reads.push((await tx.scan(table, range())).map(itemOf));
+    if (op === "query") reads.push((await tx.query(table, index, range())).map(itemOf));
+    if (op === "delete_range") reads.push(await tx.deleteRange(table, range()));
+    if (op === "put") tx.put(table, key, value, options);
+    if (op === "delete") tx.delete(table, key, options);
+    if (op === "change") tx.change(table, key, buildChange(steps, initial), options);
+  }
+  return reads;
 }
 
 /** Acquires a lock with one of the two methods. Returns it with a function that releases it. */
@@ -268,6 +297,21 @@ const operations = {
   drop_table: ({ table, ...options }) => db.dropTable(table.name, { ...options, signal }),
   create_index: createIndex,
   create_global_index: (call) => createIndex({ ...call, scope: "global" }),
+  create_synchronous_index: (call) =>
+    createIndex(call.unique ? call : { ...call, synchronous: true }),
+  async await_index({ table, index }) {
+    let state;
+    await table.waitForIndex(index, { onProgress: (each) => (state = each.state), signal });
+    assert.equal(state, "ready");
+  },
+  async index_duplicates({ table, index }) {
+    const found = await table.indexDuplicates(index);
+    assert.deepEqual(await table.indexDuplicates(index, { limit: 1, signal }), found.slice(0, 1));
+    return found.map(({ values, keys }) => ({
+      values: values.map((each) => to.json(each)),
+      keys: keys.map(partsOf),
+    }));
+  },
   list_indexes: ({ table }) => table.indexes({ signal }),
   drop_index: ({ table, index, ...options }) => table.dropIndex(index, { ...options, signal }),
   get: async ({ table, key, ...options }) => itemOf(await table.get(key, withSignal(options))),
@@ -326,22 +370,27 @@ const operations = {
     pagesOf((each) => table.queryPage(index, each), withBounds(options, indexBound)),
   query_count: ({ table, index, ...options }) =>
     table.queryCount(index, withSignal(withBounds(options, indexBound))),
-  transaction: ({ steps: calls, abort }) =>
+  transaction: ({ steps, abort }) =>
     db.transaction(async (tx) => {
-      const reads = [];
-      for (const { op, table, key, keys, value, steps, initial, ...options } of calls.map(
-        convert,
-      )) {
-        if (op === "get") reads.push(valueOf(await tx.get(table, key, withSignal())));
-        if (op === "get_many")
-          reads.push((await tx.getMany(table, keys.map(to.key), withSignal())).map(valueOf));
-        if (op === "put") tx.put(table, key, value, options);
-        if (op === "delete") tx.delete(table, key, options);
-        if (op === "change") tx.change(table, key, buildChange(steps, initial), options);
-      }
+      const reads = await runSteps(tx, steps);
       if (abort) throw ABORTED;
       return reads;
     }, withSignal()),
+  interrupted_transaction({ steps, put, abort }) {
+    const { table, key, value } = convert(put);
+    let runs = 0;
+    return db.transaction(async (tx) => {
+      const reads = await runSteps(tx, steps);
+      if (++runs > 1) return reads;
+      await withClient({}, (other) => other.table(table.name).put(key, value));
+      if (abort) throw ABORTED;
+      return reads;
+    });
+  },
+  bypass_transaction: ({ table, key, isStrict }) =>
+    withClient({ strictTransactions: isStrict }, (other) =>
+      other.transaction(async () => itemOf(await other.table(table.name).get(key))),
+    ),
   async consumer_run({ table, name, start, count }) {
     const [events, stop] = [[], new AbortController()];
     const handle = (event) => {
