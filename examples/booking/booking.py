@@ -1,12 +1,10 @@
-"""Room bookings. A transaction claims each night of a stay, so a room is never booked twice."""
+"""Room bookings. A transaction scans for an overlapping stay, so a room is never booked twice."""
 
 from dataclasses import dataclass
 from datetime import date, timedelta
 from uuid import UUID, uuid4
 
-from gamutdb import Change, Client, ConditionError, Transaction, decode_key
-
-NIGHTS_MAX = 90
+from gamutdb import Change, Client, Transaction
 
 
 @dataclass(frozen=True)
@@ -18,9 +16,6 @@ class Booking:
     guests: dict[str, str]
     """The name of each guest, by e-mail address."""
 
-    def nights(self) -> list[date]:
-        return [self.arrival + timedelta(i) for i in range((self.departure - self.arrival).days)]
-
 
 class Occupied(Exception):
     def __init__(self, night: date) -> None:
@@ -31,37 +26,29 @@ class Occupied(Exception):
 class Hotel:
     def __init__(self, db: Client) -> None:
         self._db = db
-        self._nights = db.create_table("nights", exist_ok=True)  # (room, night): booking ID
         db.create_table("bookings", exist_ok=True)  # (room, (departure, ID)): Booking
         self._bookings = db.table("bookings", model=Booking)
 
     def book(self, room: int, arrival: date, departure: date, guests: dict[str, str]) -> Booking:
         """Books a room, or raises `Occupied` for a night that is not available."""
-        if not 0 < (departure - arrival).days <= NIGHTS_MAX:
-            raise ValueError(f"a stay must have 1 to {NIGHTS_MAX} nights")
+        if departure <= arrival:
+            raise ValueError("a stay must have at least one night")
         booking = Booking(uuid4(), room, arrival, departure, guests)
+        first_morning = arrival + timedelta(days=1)
 
-        def claim(tx: Transaction) -> None:
-            for night in booking.nights():
-                tx.put(self._nights, (room, night), booking.id, if_absent=True)
+        def reserve(tx: Transaction) -> None:
+            # If any stay overlaps, the first one that ends after the arrival does.
+            later = tx.scan(self._bookings, within=room, sort_start=(first_morning,), limit=1)
+            if later and later[0].value.arrival < departure:
+                raise Occupied(max(arrival, later[0].value.arrival))
             tx.put(self._bookings, _key(booking), booking)
 
-        try:
-            self._db.transaction(claim)
-        except ConditionError as error:
-            raise Occupied(error.key[1]) from None
+        self._db.transaction(reserve)
         return booking
 
     def cancel(self, booking: Booking) -> None:
         """Frees the nights of a booking, unless it is already cancelled."""
-
-        def release(tx: Transaction) -> None:
-            if stored := tx.get(self._bookings, _key(booking)):
-                tx.delete(self._bookings, stored.key)
-                for night in stored.value.nights():
-                    tx.delete(self._nights, (booking.room, night))
-
-        self._db.transaction(release)
+        self._bookings.delete(_key(booking))
 
     def remove_guest(self, booking: Booking, email: str) -> Booking:
         """Removes a guest. The path is a list, because an address contains dots."""
@@ -75,14 +62,8 @@ class Hotel:
         items = self._bookings.scan(within=room, sort_start=(today,), limit=limit)
         return [item.value for item in items]
 
-    def occupied(self, room: int, start: date, end: date) -> list[date]:
-        """Returns the booked nights from `start` to before `end`."""
-        items = self._nights.scan(within=room, sort_start=start, sort_end=end)
-        return [decode_key(item.key_bytes[1], date) for item in items]
-
     def purge(self, room: int, before: date) -> int:
         """Deletes the history of a room, and returns the number of deleted bookings."""
-        self._nights.delete_range(within=room, sort_end=before)
         return self._bookings.delete_range(within=room, sort_end=(before,))
 
 

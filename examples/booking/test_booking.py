@@ -23,9 +23,14 @@ def test_an_overlapping_booking_reports_the_occupied_night(hotel: Hotel) -> None
         hotel.book(7, march(1), march(4), ANN)
     assert failure.value.night == march(3)
     hotel.cancel(first)
-    hotel.book(7, march(1), march(4), ANN)
+    second = hotel.book(7, march(1), march(4), ANN)
     hotel.cancel(first)
-    assert hotel.occupied(7, march(2), march(31)) == [march(2), march(3)]
+    assert hotel.upcoming(7, march(1)) == [second]
+
+
+def test_a_stay_can_start_on_the_day_that_another_ends(hotel: Hotel) -> None:
+    second, first, third = (hotel.book(7, march(day), march(day + 2), ANN) for day in (3, 1, 5))
+    assert hotel.upcoming(7, march(1)) == [first, second, third]
 
 
 def test_only_one_of_several_concurrent_bookings_succeeds(hotel: Hotel) -> None:
