@@ -39,6 +39,22 @@ public enum Defect {
   PROMOTE_EARLY,
   /// Raft: the catalog drops a replica that is one too many before its group has let it go.
   DROP_BEFORE_REMOVED,
+  /// Transaction: a range lock does not block writes.
+  IGNORE_RANGE_LOCKS,
+  /// Transaction: a range lock is granted although a prepared write matches it.
+  LOCK_RANGE_OVER_PREPARED,
+  /// Transaction: the items that match a range are not compared with those that were read.
+  TRUST_RANGE_READ,
+  /// Transaction: a limited range read is locked only up to its first result.
+  LOCK_THROUGH_FIRST_RESULT,
+  /// Unique index: the rows of one transaction are not compared with each other.
+  IGNORE_OWN_DUPLICATES,
+  /// Unique index: a row counts as a duplicate although its document has expired.
+  TRUST_ROW_WITHOUT_DOCUMENT,
+  /// Unique index: a write over an expired document retains its rows without a check.
+  TRUST_EXPIRED_ROWS,
+  /// Synchronous index: a write commits although it changes other rows than were prepared.
+  TRUST_PREDICTED_ROWS,
   /// Change feed: a snapshot comes without it.
   FORGET_CHANGES_IN_SNAPSHOT,
   /// Change feed: a reader of another replica goes on by that one's log.

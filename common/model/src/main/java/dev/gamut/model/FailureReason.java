@@ -20,6 +20,8 @@ public enum FailureReason {
   TYPE,
   /// A document, a number or the transaction would exceed a size limit.
   SIZE,
+  /// Another document has the same value in a unique index.
+  DUPLICATE,
   /// Concurrent writes used the same items.
   CONFLICT,
   /// A reason that only the error message describes.

@@ -140,6 +140,10 @@ public enum Refusal {
       Pattern.compile(
           "(it would be \\d+ bytes long; \\d+ are allowed"
               + "|the value to return has \\d+ bytes; the limit is \\d+"
+              + "|the document is too large for the index '.*"
+              + "|the transaction would have more than \\d+ keys"
+              + "|the transaction would change more than \\d+ index entries.*"
+              + "|a range read examines more than .*"
               + "|it has too many steps for a document of \\d+ bytes"
               + "|the transaction would (change documents of|replace) more than \\d+ bytes in one"
               + " partition( of a table that keeps its changes)?)$");

@@ -153,6 +153,8 @@ public enum OperationKind {
       case TransactionRequest.Forget unused -> END_TRANSACTION;
       case TransactionRequest.AwaitTurn unused -> END_TRANSACTION;
       case TransactionRequest.Close unused -> END_TRANSACTION;
+      case TransactionRequest.Resolve unused -> END_TRANSACTION;
+      case TransactionRequest.DefineIndexes unused -> END_TRANSACTION;
     };
   }
 

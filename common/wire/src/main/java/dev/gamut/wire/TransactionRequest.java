@@ -12,7 +12,9 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableIdentity;
+import dev.gamut.model.Value;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A message of the transaction protocol. A transaction's coordinator, or *home*, is the partition
@@ -35,6 +37,11 @@ import org.jspecify.annotations.Nullable;
 ///     10  batch         step*
 ///     11  prepare       the fields of 2 · attempt i64
 ///     12  release       id · attempt i64
+///     13  prepare       the fields of 2 · RangeLock* · backfilled table, or 0 · ticket i64
+///     14  await turn    checksum u32 · ticket i64 · reservation nanos
+///                       · (read u8 · written u8 · key · (0 | 1 · Value) · (0 | 1 · RangeLock))*
+///     15  resolve       id
+///     16  indexes       catalog version · IndexDefinition*
 ///
 ///     step      position in the request · table · Condition
 ///               · (1 · operation 2, 3 or 29 | 0 · key
@@ -46,6 +53,9 @@ import org.jspecify.annotations.Nullable;
 /// that is closed or locked for a cutover rejects it. A batch on one partition is logged as kind 3.
 /// From cluster version 1, a batch can end with reads of other tables, and then commits like kind
 /// 1; a replicated table decides for a `local` one.
+///
+/// Kinds 13 to 16 belong to the commit of ranges and index rows, and require cluster version 1.
+/// Their checksum is a random number that identifies one attempt, and they store no outcome.
 ///
 /// Kind 7 returns [Result.Missing] if it did not wait, and otherwise an outcome with an empty
 /// version. An abort without a reason is a conflict, after which the transaction can be retried
@@ -232,13 +242,36 @@ public sealed interface TransactionRequest {
   /// request is never logged, because it only reduces contention.
   ///
   /// @param request [Commit#checksum]
-  record AwaitTurn(int request, List<KeyUse> keys) implements TransactionRequest {
+  /// @param ticket see [Voting#ticket]
+  /// @param reserveNanos if positive, the keys are reserved for the ticket for this long, against
+  ///   single writes too
+  record AwaitTurn(int request, List<KeyUse> keys, long ticket, long reserveNanos)
+      implements TransactionRequest {
     public AwaitTurn {
       keys = List.copyOf(keys);
     }
 
+    public AwaitTurn(int request, List<KeyUse> keys) {
+      this(request, keys, 0, 0);
+    }
+
     public static AwaitTurn of(int request, List<Step> steps) {
-      return new AwaitTurn(request, steps.stream().map(KeyUse::of).toList());
+      return new AwaitTurn(
+          request, steps.stream().map(step -> KeyUse.of(step).withoutValue()).toList());
+    }
+
+    private void writeTo(ByteWriter out) {
+      if (ticket == 0 && keys.stream().allMatch(key -> key.next() == null && key.range() == null)) {
+        out.u8(7).i32(request).list(keys, key -> key.writeKey(out));
+        return;
+      }
+      out.u8(14).i32(request).i64(ticket).varint(reserveNanos);
+      out.list(
+          keys,
+          key ->
+              key.writeKey(out)
+                  .optional(key.next(), value -> value.write(out))
+                  .optional(key.range(), range -> range.write(out)));
     }
   }
 
@@ -247,10 +280,76 @@ public sealed interface TransactionRequest {
   /// @param isRead whether the transaction depends on the value that its caller read
   /// @param isWritten whether the transaction writes the key; otherwise it must only remain
   ///   unchanged
-  record KeyUse(Bytes encodedKey, boolean isRead, boolean isWritten) {
+  /// @param next the written value that range locks are tested against; null if it is unknown
+  /// @param range if not null, the transaction locks this range instead of a key
+  record KeyUse(
+      Bytes encodedKey,
+      boolean isRead,
+      boolean isWritten,
+      @Nullable Value next,
+      @Nullable RangeLock range) {
+    public KeyUse(Bytes encodedKey, boolean isRead, boolean isWritten) {
+      this(encodedKey, isRead, isWritten, null, null);
+    }
+
     public static KeyUse of(Step step) {
-      return new KeyUse(
-          step.encodedKey(), !(step.read() instanceof Condition.Always), step.write() != null);
+      return of(step.encodedKey(), !(step.read() instanceof Condition.Always), step.write());
+    }
+
+    /// Returns the use of a key. The result of an update is assumed to match no predicate.
+    public static KeyUse of(Bytes encodedKey, boolean isRead, Operation.@Nullable Write write) {
+      Value next =
+          write == null ? null : Objects.requireNonNullElse(write.carriedValue(), Value.TOMBSTONE);
+      return new KeyUse(encodedKey, isRead, write != null, next, null);
+    }
+
+    public static KeyUse of(RangeLock range) {
+      return new KeyUse(Bytes.EMPTY, false, false, null, range);
+    }
+
+    /// Returns this use with an unknown value, which may match any predicate.
+    public KeyUse withoutValue() {
+      return new KeyUse(encodedKey, isRead, isWritten, null, range);
+    }
+
+    private ByteWriter writeKey(ByteWriter out) {
+      return out.bool(isRead).bool(isWritten).bytes(encodedKey);
+    }
+  }
+
+  /// The part of a [Prepare] that makes the participant lock ranges, and respond with the items in
+  /// them and the index rows that its writes change. It is sent at most once for each attempt.
+  ///
+  /// @param backfill the table of the index whose rows to report for all keys; null for none
+  /// @param ticket identifies the transaction across the client's reruns, for reservations; 0 if it
+  ///   has no ranges
+  record Voting(List<RangeLock> ranges, @Nullable TableId backfill, long ticket) {
+    public Voting {
+      ranges = List.copyOf(ranges);
+    }
+
+    private void writeTo(ByteWriter out) {
+      out.list(ranges, range -> range.write(out));
+      out.varint(backfill == null ? 0 : backfill.value()).i64(ticket);
+    }
+
+    private static Voting read(ByteReader in) throws MalformedException {
+      List<RangeLock> ranges = in.list(5, RangeLock::read);
+      int backfill = in.natural();
+      return new Voting(ranges, backfill == 0 ? null : new TableId(backfill), in.i64());
+    }
+  }
+
+  /// Asks the coordinator whether an attempt with [Voting] has committed. If it is not running and
+  /// has not committed, it never will.
+  record Resolve(TransactionId attempt) implements TransactionRequest {}
+
+  /// Sets the synchronous indexes that a partition maintains, unless it has those of a later
+  /// catalog. The leader proposes it to match its catalog.
+  record DefineIndexes(long catalogVersion, List<IndexDefinition> indexes)
+      implements TransactionRequest {
+    public DefineIndexes {
+      indexes = List.copyOf(indexes);
     }
   }
 
@@ -259,12 +358,38 @@ public sealed interface TransactionRequest {
   /// @param request [Commit#checksum]
   /// @param fingerprints see [#fingerprints]
   /// @param attempt identifies the sender for a [Release]; 0 if it sends none
+  /// @param voting null unless the transaction has ranges or may change index rows
   record Prepare(
-      PartitionId home, int request, List<Step> steps, List<Integer> fingerprints, long attempt)
+      PartitionId home,
+      int request,
+      List<Step> steps,
+      List<Integer> fingerprints,
+      long attempt,
+      @Nullable Voting voting)
       implements TransactionRequest {
     public Prepare {
       steps = List.copyOf(steps);
       fingerprints = List.copyOf(fingerprints);
+    }
+
+    public Prepare(
+        PartitionId home, int request, List<Step> steps, List<Integer> fingerprints, long attempt) {
+      this(home, request, steps, fingerprints, attempt, null);
+    }
+
+    /// Returns the ranges to lock.
+    public List<RangeLock> ranges() {
+      return voting == null ? List.of() : voting.ranges();
+    }
+
+    private void writeTo(ByteWriter out) {
+      int kind = voting != null ? 13 : attempt == 0 ? 2 : 11;
+      writeSteps(steps, out.u8(kind).varint(home.value()).i32(request));
+      if (voting != null) {
+        voting.writeTo(out);
+      } else if (attempt != 0) {
+        out.i64(attempt);
+      }
     }
 
     public Prepare(PartitionId home, int request, List<Step> steps) {
@@ -355,6 +480,8 @@ public sealed interface TransactionRequest {
       case Forget unused -> 0;
       case AwaitTurn unused -> 0;
       case Close unused -> 0;
+      case Resolve unused -> 0;
+      case DefineIndexes unused -> 0;
     };
   }
 
@@ -373,12 +500,10 @@ public sealed interface TransactionRequest {
     switch (this) {
       case Commit(List<Step> steps) -> writeSteps(steps, out.u8(1));
       case Batch(List<Step> steps) -> writeSteps(steps, out.u8(10));
-      case Prepare(PartitionId home, int request, List<Step> steps, var unused, long attempt) -> {
-        writeSteps(steps, out.u8(attempt == 0 ? 2 : 11).varint(home.value()).i32(request));
-        if (attempt != 0) {
-          out.i64(attempt);
-        }
-      }
+      case Prepare prepare -> prepare.writeTo(out);
+      case Resolve(TransactionId attempt) -> attempt.writeTo(out.u8(15));
+      case DefineIndexes(long version, List<IndexDefinition> indexes) ->
+          out.u8(16).varint(version).list(indexes, index -> index.write(out));
       case Release(TransactionId transaction, long attempt) -> {
         transaction.writeTo(out.u8(12));
         out.i64(attempt);
@@ -395,12 +520,7 @@ public sealed interface TransactionRequest {
       case Forget(List<TransactionId> transactions) ->
           out.u8(6).list(transactions, each -> each.writeTo(out));
       case Close() -> out.u8(8);
-      case AwaitTurn(int request, List<KeyUse> keys) ->
-          out.u8(7)
-              .i32(request)
-              .list(
-                  keys,
-                  key -> out.bool(key.isRead()).bool(key.isWritten()).bytes(key.encodedKey()));
+      case AwaitTurn turn -> turn.writeTo(out);
     }
   }
 
@@ -429,6 +549,11 @@ public sealed interface TransactionRequest {
       case 2, 11 ->
           new Prepare(
               readPartition(in), in.i32(), readSteps(in), fingerprints, kind == 2 ? 0 : in.i64());
+      case 13 ->
+          new Prepare(readPartition(in), in.i32(), readSteps(in), List.of(), 0, Voting.read(in));
+      case 14 -> readAwaitTurn(in);
+      case 15 -> new Resolve(TransactionId.read(in));
+      case 16 -> new DefineIndexes(in.varint(), in.list(5, IndexDefinition::read));
       case 12 -> new Release(TransactionId.read(in), in.i64());
       case 3 ->
           new Decide(
@@ -454,6 +579,24 @@ public sealed interface TransactionRequest {
       throw new MalformedException("a transaction of " + count + " keys");
     }
     return in.repeated(count, Step::read);
+  }
+
+  private static AwaitTurn readAwaitTurn(ByteReader in) throws MalformedException {
+    int request = in.i32();
+    long ticket = in.i64();
+    long reserveNanos = in.varint();
+    List<KeyUse> keys = in.list(5, TransactionRequest::readKeyOrRange);
+    return new AwaitTurn(request, keys, ticket, reserveNanos);
+  }
+
+  private static KeyUse readKeyOrRange(ByteReader in) throws MalformedException {
+    KeyUse key = readKey(in);
+    return new KeyUse(
+        key.encodedKey(),
+        key.isRead(),
+        key.isWritten(),
+        in.bool() ? Value.read(in) : null,
+        in.bool() ? RangeLock.read(in) : null);
   }
 
   private static KeyUse readKey(ByteReader in) throws MalformedException {

@@ -41,6 +41,7 @@ import dev.gamut.wire.FindLatestWrite;
 import dev.gamut.wire.LongTtlCompatibility;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
+import dev.gamut.wire.RangeRead;
 import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.ReadViewChanges;
 import dev.gamut.wire.Request;
@@ -398,6 +399,9 @@ final class RequestRouter {
     if (LongTtlCompatibility.areWrittenBy(operation)) {
       return Result.Refused.forNow(
           Result.Reason.RECOVERING, "a TTL above ten years requires that all nodes are upgraded");
+    }
+    if (RangeRead.isIn(operation)) {
+      return Result.Refused.forNow(Result.Reason.RECOVERING, RangeRead.UPGRADE_REQUIRED);
     }
     return ExtendedWrite.isIn(operation)
         ? Result.Refused.forNow(Result.Reason.RECOVERING, ExtendedWrite.UPGRADE_REQUIRED)

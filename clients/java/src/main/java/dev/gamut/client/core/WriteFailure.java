@@ -7,6 +7,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Refusal;
+import dev.gamut.model.internal.DuplicateValue;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -119,6 +120,9 @@ public record WriteFailure(FailureReason reason, @Nullable String table, @Nullab
 
   /// Returns the reason that the text of an [Outcome.Impossible] or [Outcome.Aborted] describes.
   public static FailureReason reason(String why) {
+    if (DuplicateValue.parse(why) != null) {
+      return FailureReason.DUPLICATE;
+    }
     if (Refusal.ofFailedChange(why) == Refusal.LIMIT_EXCEEDED) {
       return FailureReason.SIZE;
     }
@@ -152,6 +156,7 @@ public record WriteFailure(FailureReason reason, @Nullable String table, @Nullab
       case FIELDS -> "read the item to see its fields; a retry fails until they change";
       case BOUND -> "use a smaller amount; a retry fails until the number changes";
       case TYPE -> "correct the change, or replace the value that has the wrong type";
+      case DUPLICATE -> "use another value, or first change or delete the document that has it";
       case SIZE -> Refusal.LIMIT_EXCEEDED.advice();
       case CONFLICT -> Refusal.TRANSACTION_CONFLICT.advice();
       case OTHER -> "resolve the cause stated in the error message before you retry";

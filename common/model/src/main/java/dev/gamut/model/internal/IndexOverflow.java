@@ -6,6 +6,7 @@ import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.IndexValues;
 import dev.gamut.model.Item;
+import dev.gamut.model.Value;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -55,13 +56,19 @@ public final class IndexOverflow {
     }
     Bytes first = null;
     for (Item.Sibling sibling : item.siblings()) {
-      List<List<Bytes>> values = IndexValues.ofFields(index.fields(), sibling.value());
-      Bytes entry = values.contains(List.of()) ? null : ceiling(values, range.from());
-      if (entry != null && range.contains(entry) && (first == null || entry.compareTo(first) < 0)) {
+      Bytes entry = lowest(index, sibling.value(), range);
+      if (entry != null && (first == null || entry.compareTo(first) < 0)) {
         first = entry;
       }
     }
     return first;
+  }
+
+  /// Returns a document's lowest entry in a range, whether or not an index stores it, or null.
+  public static @Nullable Bytes lowest(IndexSpec index, Value value, IndexRange range) {
+    List<List<Bytes>> values = IndexValues.ofFields(index.fields(), value);
+    Bytes entry = values.contains(List.of()) ? null : ceiling(values, range.from());
+    return entry != null && range.contains(entry) ? entry : null;
   }
 
   /// Returns the lowest combination that is not below a bound, without enumerating all of them.

@@ -101,6 +101,15 @@ public final class SynchronousRows {
         Bytes.concat(entry.slice(end, entry.length()), document.encodedKey(PartitionBy.RANGE)));
   }
 
+  /// Returns whether a key has the form of a document's row.
+  public static boolean isRow(Key key, int fieldCount) {
+    try {
+      return key.partitionKey().get(0) != 0 && restLength(key, fieldCount) < key.sortKey().length();
+    } catch (IndexOutOfBoundsException truncated) {
+      return false;
+    }
+  }
+
   /// Returns the index entry of a row.
   public static Bytes entryOf(Key row, int fieldCount) {
     return Bytes.concat(row.partitionKey(), row.sortKey().slice(0, restLength(row, fieldCount)));

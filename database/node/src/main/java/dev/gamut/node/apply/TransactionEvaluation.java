@@ -1,5 +1,6 @@
 package dev.gamut.node.apply;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.Version;
@@ -65,10 +66,11 @@ public final class TransactionEvaluation {
         || (write != null && EvaluatedWrite.dependsOnItem(write));
   }
 
-  /// Evaluates the next step.
+  /// Evaluates the next step, and returns its effect.
   ///
   /// @param item the stored item of its key, or null
-  public void evaluate(@Nullable Item item) {
+  @CanIgnoreReturnValue
+  public EvaluatedStep evaluate(@Nullable Item item) {
     Step step = steps.get(evaluated.size());
     Item current = item == null || item.deadlineMillis() <= readMillis ? null : item;
     if (!EvaluatedWrite.isSatisfied(step.read(), current, true)
@@ -85,6 +87,7 @@ public final class TransactionEvaluation {
       refusal = refusal(step, result, item);
     }
     evaluated.add(EvaluatedStep.of(step, current, next));
+    return evaluated.getLast();
   }
 
   private Outcome.@Nullable Aborted refusal(Step step, EvaluatedWrite result, @Nullable Item item) {

@@ -10,13 +10,16 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Condition;
 import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.Key;
+import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableIdentity;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.internal.CausalPast;
 import dev.gamut.model.internal.ReplicaOrigins;
+import dev.gamut.model.internal.SynchronousRows;
 import dev.gamut.model.internal.TableState;
 import dev.gamut.node.causal.CausalDependency.Scope;
 import dev.gamut.wire.Operation;
@@ -91,6 +94,10 @@ final class CatalogIndex {
 
   /// Returns the keys on which the result of a request can depend.
   List<Scope> observedBy(Request request) {
+    if (request.operation() instanceof Operation.OfTransaction(TransactionRequest.Prepare part)
+        && !part.ranges().isEmpty()) {
+      return List.of(scope(tableOf(request), Bytes.EMPTY));
+    }
     return request.operation() instanceof Operation.Write write && !write.isConditional()
         ? List.of()
         : scopesOf(request, CatalogIndex::observes);
@@ -144,8 +151,8 @@ final class CatalogIndex {
   }
 
   /// Returns the scope (key or whole table) under which a key's dependencies are recorded. It
-  /// identifies the table in a way that survives renames and migrations. Any key of a global index
-  /// maps to the whole indexed table.
+  /// identifies the table in a way that survives renames and migrations. A row of a synchronous
+  /// index maps to its document, and any other key of a global index to the whole indexed table.
   private Scope scope(TableId id, Bytes encodedKey) {
     Table table = tables.get(id);
     Table owner = table == null ? null : catalog.table(GlobalIndex.ownerOf(table.name()));
@@ -154,6 +161,17 @@ final class CatalogIndex {
     }
     Scope all = new Scope(TableIdentity.of(owner).table().value(), Bytes.EMPTY);
     try {
+      SynchronousIndex index = table == null ? null : SynchronousIndex.of(table.spec());
+      Key row =
+          index == null || encodedKey.isEmpty()
+              ? null
+              : Key.fromEncodedKey(PartitionBy.HASH, encodedKey);
+      if (index != null
+          && row != null
+          && SynchronousRows.isRow(row, index.index().fields().size())) {
+        return Scope.of(
+            all.table(), SynchronousRows.documentOf(row, index.index().fields().size()));
+      }
       return owner.id().equals(id) && !encodedKey.isEmpty()
           ? Scope.of(all.table(), Key.fromEncodedKey(owner.spec().partitionBy(), encodedKey))
           : all;

@@ -45,7 +45,8 @@ public final class WriteRequestValidator {
         request instanceof TransactionRequest.Batch
                 || (use != null && use.intent() == RequestIntent.DIVISIBLE)
             ? null
-            : Limit.TRANSACTION_COUNT.fault(steps.size());
+            : Limit.TRANSACTION_COUNT.fault(
+                (int) steps.stream().filter(step -> step.range() == null).count());
     if (steps.isEmpty() || tooMany != null) {
       return steps.isEmpty() ? "the transaction has no keys" : tooMany;
     }
@@ -53,6 +54,10 @@ public final class WriteRequestValidator {
     int keysMax = 2 * steps.size() * Key.PLACE_OVERHEAD + Limits.TRANSACTION_SIZE_MAX / 4;
     if (request.size() > Limits.TRANSACTION_SIZE_MAX + keysMax) {
       return Limit.TRANSACTION_SIZE.exceededBy("the request");
+    }
+    String rangeFault = RangeStepValidator.fault(transaction);
+    if (rangeFault != null) {
+      return rangeFault;
     }
     Set<ItemKey> keys = new HashSet<>();
     for (int i = 0; i < steps.size(); i++) {
@@ -67,7 +72,8 @@ public final class WriteRequestValidator {
           && write.returning() != Returning.NOTHING) {
         return "a write in a transaction cannot return its item";
       }
-      if (!keys.add(new ItemKey(steps.get(i).table(), steps.get(i).encodedKey()))) {
+      if (steps.get(i).range() == null
+          && !keys.add(new ItemKey(steps.get(i).table(), steps.get(i).encodedKey()))) {
         return "a key occurs twice in a transaction";
       }
     }
@@ -148,7 +154,7 @@ public final class WriteRequestValidator {
 
   /// Checks the key and value of one step against the limits of its table.
   private static Result.@Nullable Refused checkItem(Step step, TableSpec table) {
-    String fault = keyFault(step.encodedKey(), table);
+    String fault = step.range() == null ? keyFault(step.encodedKey(), table) : null;
     Operation.Write write = step.write();
     if (fault == null && write != null) {
       fault = sizeFault(write, table);

@@ -153,7 +153,11 @@ final class PartitionCaller implements CrossPartitionSender {
       if (fault != null || table == null) {
         return new Located(new TreeMap<>(), List.of(), Set.of(), false, fault);
       }
-      parts.computeIfAbsent(table.locate(step.encodedKey()).id(), _ -> new ArrayList<>()).add(step);
+      if (step.range() == null) {
+        parts
+            .computeIfAbsent(table.locate(step.encodedKey()).id(), _ -> new ArrayList<>())
+            .add(step);
+      }
       TableIdentity identity = TableIdentity.of(table);
       identities.add(identity);
       translated.add(step.translate(table.spec().partitionBy(), identity));

@@ -10,6 +10,8 @@ import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A command in a partition's log, which its state machine executes.
 ///
@@ -24,8 +26,18 @@ import dev.gamut.wire.TransactionRequest;
 ///   applied
 /// @param retainsFences whether the partition stops evicting fencing tokens, see
 ///   [#retainingFences]; adds 64 to the format
+/// @param conclusion the commit attempt that this command decides, or null. It adds 32 to the
+///   format and follows the operation. Requires cluster version 1
 public record Command(
-    long epoch, OperationId id, Operation operation, int format, boolean retainsFences) {
+    long epoch,
+    OperationId id,
+    Operation operation,
+    int format,
+    boolean retainsFences,
+    @Nullable Conclusion conclusion) {
+
+  /// The flag in the format byte of a command with a [Conclusion].
+  private static final int CONCLUDES = 32;
 
   /// The flag in the format byte that stops the eviction of fencing tokens, see [#retainingFences].
   private static final int RETAINS_FENCES = 64;
@@ -81,7 +93,7 @@ public record Command(
   }
 
   public Command(long epoch, OperationId id, Operation operation, int format) {
-    this(epoch, id, operation, format, false);
+    this(epoch, id, operation, format, false, null);
   }
 
   private static int format(Operation operation) {
@@ -130,7 +142,23 @@ public record Command(
   public Command retainingFences() {
     return PartitionFencingTokens.locksOf(operation).isEmpty()
         ? this
-        : new Command(epoch, id, operation, format, true);
+        : new Command(epoch, id, operation, format, true, conclusion);
+  }
+
+  /// Returns a copy of this command that also decides a commit attempt.
+  public Command concluding(Conclusion attempt) {
+    return new Command(epoch, id, operation, format, retainsFences, attempt);
+  }
+
+  /// Returns whether this is the prepare step of an attempt that is not deduplicated.
+  boolean isVoting() {
+    return operation instanceof Operation.OfTransaction(TransactionRequest.Prepare prepare)
+        && prepare.voting() != null;
+  }
+
+  /// Returns the index rows that this command is expected to change.
+  List<RowChange> expectedRows() {
+    return conclusion == null ? List.of() : conclusion.changes();
   }
 
   /// Returns whether this is a step of a two-phase commit whose transaction can be retried with the
@@ -138,7 +166,8 @@ public record Command(
   /// cutover. For such a step, the partition does not store the rejection as an abort.
   boolean isRestartable() {
     return operation instanceof Operation.OfTransaction(var step)
-        && ((step instanceof TransactionRequest.Prepare prepare && prepare.attempt() != 0)
+        && (isVoting()
+            || (step instanceof TransactionRequest.Prepare prepare && prepare.attempt() != 0)
             || (step instanceof TransactionRequest.Decide && format == FORMAT_REVISED_STEP));
   }
 
@@ -219,10 +248,13 @@ public record Command(
           case Operation.OfTransaction(TransactionRequest request) -> 128 + request.size();
           default -> 64;
         };
-    ByteWriter out =
-        new ByteWriter(capacity).u8(format | (retainsFences ? RETAINS_FENCES : 0)).varint(epoch);
+    int flags = (retainsFences ? RETAINS_FENCES : 0) | (conclusion == null ? 0 : CONCLUDES);
+    ByteWriter out = new ByteWriter(capacity).u8(format | flags).varint(epoch);
     id.write(out);
     operation.write(out);
+    if (conclusion != null) {
+      conclusion.write(out);
+    }
     return out.take();
   }
 
@@ -239,14 +271,20 @@ public record Command(
   public static Command decode(Bytes bytes) throws MalformedException {
     ByteReader in = new ByteReader(bytes);
     int first = in.u8();
-    int format = first & ~RETAINS_FENCES;
+    int format = first & ~(RETAINS_FENCES | CONCLUDES);
     if (format < FORMAT
         || format > LAST_FORMAT
         || (format > FORMAT_RETRY && format < FORMAT_REVISED_RULES)) {
       throw new MalformedException("command format " + first + " is not known here");
     }
     Command command =
-        new Command(in.varint(), OperationId.read(in), Operation.read(in), format, first != format);
+        new Command(
+            in.varint(),
+            OperationId.read(in),
+            Operation.read(in),
+            format,
+            (first & RETAINS_FENCES) != 0,
+            (first & CONCLUDES) == 0 ? null : Conclusion.read(in));
     in.finish();
     return command;
   }

@@ -121,6 +121,7 @@ final class Format1Transactions {
         request.steps().stream()
             .map(step -> new EvaluatedStep(step.encodedKey(), step.write() != null, null, 0))
             .toList(),
-        0);
+        0,
+        null);
   }
 }

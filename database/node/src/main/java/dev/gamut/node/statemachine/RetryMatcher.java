@@ -53,7 +53,7 @@ public final class RetryMatcher {
       return RequestFingerprints.of(RequestFingerprints.withoutTableSettings(translated));
     }
     // Most writes end here, and need not be encoded again.
-    return translated.equals(operation)
+    return translated.equals(operation) && command.conclusion() == null
         ? RequestFingerprints.of(entry.payload())
         : RequestFingerprints.of(translated);
   }

@@ -119,6 +119,21 @@ public final class TableStateMachine implements StateMachine {
       migration.apply(request, entry, batch, done);
       return;
     }
+    Conclusion conclusion = command.conclusion();
+    if (conclusion == null) {
+      applyWrite(command, entry, batch, done);
+      return;
+    }
+    transactions.release(conclusion, entry, batch);
+    // The attempt's locks are released, so the leader must not simply propose the entry again.
+    applyWrite(
+        command,
+        entry,
+        batch,
+        result -> done.result(TransactionLocks.LOCKED.equals(result) ? Conclusion.REPLAN : result));
+  }
+
+  private void applyWrite(Command command, LogEntry entry, Store.Batch batch, Done done) {
     Result settled = resultWithoutExecuting(command, entry);
     if (settled instanceof Result.Written(Outcome known) && returnsItem(command.operation())) {
       returning.retried(command.id(), known, batch, sent -> done.result(new Result.Written(sent)));
@@ -174,7 +189,7 @@ public final class TableStateMachine implements StateMachine {
   /// Returns the result of a log entry that must not be executed, because it is a retry of an
   /// applied write or was routed to the wrong partition. Returns null if it must be executed.
   private @Nullable Result resultWithoutExecuting(Command command, LogEntry entry) {
-    Outcome known = outcomes.find(command, entry.time());
+    Outcome known = command.isVoting() ? null : outcomes.find(command, entry.time());
     if (known instanceof Outcome.Unknown) {
       known = transactions.committed(command, known);
     }
@@ -187,9 +202,11 @@ public final class TableStateMachine implements StateMachine {
     boolean isMisrouted =
         command.operation() instanceof Operation.Write write
             && !descriptor.holds(write.encodedKey());
-    return command.epoch() != descriptor.epoch() || isMisrouted
-        ? Result.Refused.of(Result.Reason.STALE_EPOCH, "the partition changed concurrently")
-        : null;
+    if (command.epoch() != descriptor.epoch() || isMisrouted) {
+      return Result.Refused.of(Result.Reason.STALE_EPOCH, "the partition changed concurrently");
+    }
+    Conclusion conclusion = command.conclusion();
+    return conclusion == null ? null : transactions.refusal(conclusion, entry);
   }
 
   private void apply(
@@ -215,7 +232,9 @@ public final class TableStateMachine implements StateMachine {
   }
 
   private boolean readsItem(Operation.Write write) {
-    return EvaluatedWrite.dependsOnItem(write) || writer.needsOld();
+    return EvaluatedWrite.dependsOnItem(write)
+        || writer.needsOld()
+        || !transactions.indexes().isEmpty();
   }
 
   private void perform(
@@ -228,7 +247,20 @@ public final class TableStateMachine implements StateMachine {
     Version version = new Version(entry.time(), new Dot(descriptor.origin(), entry.index()));
     long millis = entry.time().millis();
     EvaluatedWrite judged = EvaluatedWrite.of(write, old, millis, version, command.comparesJson());
+    Value next = judged.next() == null ? null : judged.next().single().value();
+    if (judged.isStored() && transactions.locks().isInLockedRange(write.encodedKey(), next)) {
+      done.result(TransactionLocks.LOCKED);
+      return;
+    }
+    if (!transactions.indexes().isEmpty() || command.conclusion() != null) {
+      judged = checkRows(write, old, judged, command, millis);
+      if (judged == null) {
+        done.result(Conclusion.REPLAN);
+        return;
+      }
+    }
     if (judged.isStored()) {
+      transactions.recordCommit(command, version, batch);
       writer.write(write.encodedKey(), old, judged.next(), millis, batch);
       if (judged.next() == null) {
         // A rejected write removes only an expired value.
@@ -243,6 +275,30 @@ public final class TableStateMachine implements StateMachine {
       sent = returning.applied(command.id(), sent, judged.returnedBy(write, old, millis), batch);
     }
     done.result(new Result.Written(sent));
+  }
+
+  /// Returns the result of a write under the synchronous indexes, or null if it changes other rows
+  /// than were prepared for it.
+  private @Nullable EvaluatedWrite checkRows(
+      Operation.Write write,
+      @Nullable Item old,
+      EvaluatedWrite judged,
+      Command command,
+      long millis) {
+    IndexDefinitions indexes = transactions.indexes();
+    List<RowChange> rows = indexes.changesOf(write, old, judged, millis);
+    Outcome.Aborted fault = indexes.fault(rows, 1);
+    Conclusion conclusion = command.conclusion();
+    if (fault == null) {
+      boolean isTrusted = conclusion != null && Defect.TRUST_PREDICTED_ROWS.isPlanted();
+      if (!rows.equals(command.expectedRows()) && !isTrusted) {
+        return null;
+      }
+      fault = conclusion == null ? null : conclusion.refusal();
+    }
+    return fault == null
+        ? judged
+        : new EvaluatedWrite(new Outcome.Impossible(Version.NONE, fault.why()), false, null);
   }
 
   private static boolean returnsItem(Operation operation) {
@@ -366,6 +422,7 @@ public final class TableStateMachine implements StateMachine {
     transactions.prepared().forEach(each -> open.bytes(each.encode()));
     transactions.decided().forEach(each -> open.bytes(each.encode()));
     parts.put("transactions", open.take());
+    parts.put("synchronous indexes", transactions.indexes().encode());
     parts.put("conversion state", migration.marks().encode());
     return parts;
   }

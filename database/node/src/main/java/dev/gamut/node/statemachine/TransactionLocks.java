@@ -3,14 +3,17 @@ package dev.gamut.node.statemachine;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.model.Key;
+import dev.gamut.model.Value;
 import dev.gamut.node.apply.EvaluatedStep;
 import dev.gamut.wire.FeedEndRequest;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.RangeLock;
 import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.wire.TransactionRequest.TransactionId;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Tracks the key locks that transactions hold in a partition. A written key is locked against
 /// reads and writes, and a key that was only read is locked against writes. The locks depend only
-/// on the applied entries.
+/// on the applied entries. A [RangeLock] blocks the writes that it matches, and no reads.
 ///
 /// An item that a transaction has only read is also locked against reads once its TTL ends. The
 /// transaction may still commit as if the item existed, which would contradict a reader that had
@@ -53,6 +56,9 @@ public final class TransactionLocks {
 
   private final TreeMap<Bytes, List<Lock>> keys = new TreeMap<>();
 
+  /// The range locks of the transactions that have any.
+  private final Map<TransactionId, List<RangeLock>> ranges = new LinkedHashMap<>();
+
   /// The transactions that hold locks. One that has released its locks stays here until its writes
   /// are in the store, because readers must wait until then.
   private final Set<TransactionId> holders = new TreeSet<>();
@@ -76,7 +82,8 @@ public final class TransactionLocks {
   ///
   /// @param isForWriting whether the transaction writes the key
   /// @param endMillis when the item expires, if the transaction only reads it
-  private record Lock(TransactionId holder, boolean isForWriting, long endMillis) {
+  /// @param next the value that the transaction writes, or else a tombstone
+  private record Lock(TransactionId holder, boolean isForWriting, long endMillis, Value next) {
     boolean stopsReaders(long millis) {
       return isForWriting || endMillis <= millis;
     }
@@ -97,6 +104,11 @@ public final class TransactionLocks {
     readersMillis = millis;
   }
 
+  /// Returns the time by which items expire for readers, which estimates that of the next entry.
+  public long readerMillis() {
+    return readersMillis.getAsLong();
+  }
+
   /// Locks the keys of a prepared transaction.
   ///
   /// @param replacesMuch whether the transaction overwrites more bytes than a table with a change
@@ -113,9 +125,73 @@ public final class TransactionLocks {
     }
     for (EvaluatedStep step : steps) {
       keys.computeIfAbsent(step.encodedKey(), _ -> new ArrayList<>(1))
-          .add(new Lock(holder, step.isWritten(), step.endMillis()));
+          .add(new Lock(holder, step.isWritten(), step.endMillis(), orTombstone(step.next())));
     }
     onPrepared.run();
+  }
+
+  /// Adds range locks to the key locks of a prepared transaction.
+  void lockRanges(TransactionId holder, List<RangeLock> locked) {
+    if (!locked.isEmpty()) {
+      ranges.put(holder, locked);
+    }
+  }
+
+  public boolean hasRanges() {
+    return !ranges.isEmpty();
+  }
+
+  private static Value orTombstone(@Nullable Value next) {
+    return next == null ? Value.TOMBSTONE : next;
+  }
+
+  /// Returns whether a range lock blocks a write that is being applied.
+  ///
+  /// @param next the new value; null for a delete
+  boolean isInLockedRange(Bytes encodedKey, @Nullable Value next) {
+    if (ranges.isEmpty() || Defect.IGNORE_RANGE_LOCKS.isPlanted()) {
+      return false;
+    }
+    Set<TransactionId> found = new TreeSet<>();
+    addRangeHolders(encodedKey, orTombstone(next), found);
+    return !found.isEmpty();
+  }
+
+  /// Adds the transactions whose range locks block a write.
+  ///
+  /// @param next see [RangeLock#blocks]
+  public void addRangeHolders(Bytes encodedKey, @Nullable Value next, Set<TransactionId> into) {
+    if (Defect.IGNORE_RANGE_LOCKS.isPlanted()) {
+      return;
+    }
+    for (Map.Entry<TransactionId, List<RangeLock>> holder : ranges.entrySet()) {
+      for (RangeLock range : holder.getValue()) {
+        if (range.blocks(encodedKey, next)) {
+          into.add(holder.getKey());
+          break;
+        }
+      }
+    }
+  }
+
+  /// Adds the transactions that have prepared a write which a range lock would block.
+  public void addWriters(RangeLock range, Set<TransactionId> into) {
+    if (Defect.LOCK_RANGE_OVER_PREPARED.isPlanted()) {
+      return;
+    }
+    Bytes to = range.to();
+    for (Map.Entry<Bytes, List<Lock>> key : keys.tailMap(range.from()).entrySet()) {
+      if (to != null && key.getKey().compareTo(to) >= 0) {
+        return;
+      }
+      for (Lock lock : key.getValue()) {
+        if (lock.isForWriting()
+            && !gone.contains(lock.holder())
+            && range.blocks(key.getKey(), lock.next())) {
+          into.add(lock.holder());
+        }
+      }
+    }
   }
 
   /// Locks all keys against reads and writes, for the cutover of a migration.
@@ -136,6 +212,7 @@ public final class TransactionLocks {
   /// in the store ([#written]).
   void unlock(TransactionId holder, List<EvaluatedStep> steps) {
     gone.add(holder);
+    ranges.remove(holder);
     unlocked.addAll(steps);
     if (Defect.UNLOCK_BEFORE_WRITTEN.isPlanted()) {
       written();
@@ -168,6 +245,7 @@ public final class TransactionLocks {
 
   void clear() {
     keys.clear();
+    ranges.clear();
     tableLockHolder = null;
     holders.clear();
     replacingMuch.clear();

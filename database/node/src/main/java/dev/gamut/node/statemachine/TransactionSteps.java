@@ -6,6 +6,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
+import dev.gamut.model.TableId;
 import dev.gamut.model.Value;
 import dev.gamut.node.apply.EvaluatedStep;
 import dev.gamut.node.apply.TransactionEvaluation;
@@ -28,10 +29,16 @@ final class TransactionSteps {
   private final ItemWriter writer;
   private final ReplicaLimits limits;
   private final Format1Transactions format1;
+  private final IndexDefinitions indexes;
   private final String tooMuchReplaced;
 
   TransactionSteps(
-      AppliedItems items, ItemWriter writer, ReplicaLimits limits, Format1Transactions format1) {
+      AppliedItems items,
+      ItemWriter writer,
+      ReplicaLimits limits,
+      Format1Transactions format1,
+      IndexDefinitions indexes) {
+    this.indexes = indexes;
     this.items = items;
     this.writer = writer;
     this.limits = limits;
@@ -46,26 +53,54 @@ final class TransactionSteps {
   /// conditions, and computes the new values.
   ///
   /// @param version the version of the log entry
+  /// @param rows receives the index rows that the steps change
   void judge(
       List<Step> steps,
       Command command,
       Version version,
       Store.Batch batch,
+      List<RowChange> rows,
       Consumer<TransactionEvaluation> then) {
     if (!command.isRevisedTransaction()) {
       TransactionEvaluation judgement = Format1Transactions.judgement(steps, version);
-      visit(steps, format1::reads, judgement, batch, () -> then.accept(judgement));
+      visit(
+          steps,
+          format1::reads,
+          (_, item) -> judgement.evaluate(item),
+          batch,
+          () -> then.accept(judgement));
       return;
     }
     TransactionEvaluation judgement =
         new TransactionEvaluation(steps, version.time().millis(), version, bounds());
-    boolean isCounted = isReplacedCounted(command);
+    boolean readsOld = isReplacedCounted(command) || !indexes.isEmpty();
+    TableId backfill = backfillOf(command);
     visit(
         steps,
-        step -> TransactionEvaluation.dependsOnItem(step) || (isCounted && step.write() != null),
-        judgement,
+        step ->
+            TransactionEvaluation.dependsOnItem(step)
+                || (readsOld && step.write() != null)
+                || backfill != null,
+        (position, item) -> {
+          Step step = steps.get(position);
+          Value next = judgement.evaluate(item).next();
+          if (backfill != null) {
+            indexes.addRows(backfill, step, item, rows);
+          } else if (step.write() != null && judgement.fault() == null) {
+            long millis = version.time().millis();
+            indexes.addChanges(step.number(), step.encodedKey(), item, next, millis, rows);
+          }
+        },
         batch,
         () -> then.accept(judgement));
+  }
+
+  /// Returns the table of the index that a command backfills, or null.
+  static @Nullable TableId backfillOf(Command command) {
+    return command.operation() instanceof Operation.OfTransaction(TransactionRequest.Prepare it)
+            && it.voting() != null
+        ? it.voting().backfill()
+        : null;
   }
 
   /// Returns the encoded keys of the items that [#judge] and [#write] may read for a request.
@@ -86,7 +121,9 @@ final class TransactionSteps {
 
   private List<Bytes> itemsToJudge(List<Step> steps, Command command) {
     boolean readsOld =
-        writer.needsOld() || (command.isRevisedTransaction() && isReplacedCounted(command));
+        writer.needsOld()
+            || !indexes.isEmpty()
+            || (command.isRevisedTransaction() && isReplacedCounted(command));
     return steps.stream()
         .filter(
             step -> TransactionEvaluation.dependsOnItem(step) || (readsOld && step.write() != null))
@@ -126,14 +163,14 @@ final class TransactionSteps {
   private void visit(
       List<Step> steps,
       Predicate<Step> reads,
-      TransactionEvaluation judgement,
+      AppliedItems.Visitor judgement,
       Store.Batch batch,
       Runnable done) {
     List<@Nullable Bytes> keys = new ArrayList<>(steps.size());
     for (Step step : steps) {
       keys.add(reads.test(step) ? step.encodedKey() : null);
     }
-    items.visitAll(batch, keys, (_, item) -> judgement.evaluate(item), done);
+    items.visitAll(batch, keys, judgement, done);
   }
 
   /// Evaluates a transaction that was prepared in command format 1 a second time and writes its
@@ -144,7 +181,7 @@ final class TransactionSteps {
     visit(
         steps,
         format1::reads,
-        judgement,
+        (_, item) -> judgement.evaluate(item),
         batch,
         () -> {
           check(judgement.fault() == null, "a locked item has changed: " + judgement.fault());

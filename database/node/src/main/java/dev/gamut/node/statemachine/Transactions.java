@@ -11,8 +11,10 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
+import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableId;
 import dev.gamut.node.apply.TransactionEvaluation;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
@@ -20,9 +22,12 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.wire.TransactionRequest.TransactionId;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the transaction steps in a partition's log, see [TransactionRequest].
@@ -59,6 +64,7 @@ public final class Transactions {
   private final ReplicaLimits limits;
   private final RecentRemovals removals;
   private final Format1Transactions format1;
+  private final IndexDefinitions indexes;
   private final TransactionLocks locks = new TransactionLocks();
   private final TreeMap<TransactionId, PreparedTransaction> prepared = new TreeMap<>();
   private final TreeMap<TransactionId, CommitRecord> decided = new TreeMap<>();
@@ -80,7 +86,45 @@ public final class Transactions {
     this.limits = limits;
     this.removals = writer.watch().recent;
     this.format1 = new Format1Transactions(writer);
-    this.steps = new TransactionSteps(items, writer, limits, format1);
+    this.indexes = new IndexDefinitions(descriptor);
+    this.steps = new TransactionSteps(items, writer, limits, format1, indexes);
+  }
+
+  public IndexDefinitions indexes() {
+    return indexes;
+  }
+
+  /// Returns whether an outcome is stored under an operation ID.
+  public boolean hasOutcome(OperationId operation) {
+    return outcomes.stored(operation) != null;
+  }
+
+  /// Releases the locks of the attempt that an entry concludes, before the entry is executed.
+  void release(Conclusion conclusion, LogEntry entry, Store.Batch batch) {
+    if (prepared.containsKey(conclusion.attempt())) {
+      finish(conclusion.attempt(), false, entry, batch, _ -> {});
+    }
+  }
+
+  /// Returns why an entry cannot conclude its attempt, or null.
+  Result.@Nullable Refused refusal(Conclusion conclusion, LogEntry entry) {
+    if (isClosed || locks.isAllLocked()) {
+      return isClosed ? Result.Refused.ALTERED : TransactionLocks.IN_CUTOVER;
+    }
+    return conclusion.term() == entry.term() ? null : Conclusion.REPLAN;
+  }
+
+  /// Records that the attempt which a command concludes, if any, has committed.
+  void recordCommit(Command command, Version version, Store.Batch batch) {
+    Conclusion conclusion = command.conclusion();
+    if (conclusion != null && !conclusion.others().isEmpty()) {
+      record(new CommitRecord(conclusion.attempt(), version, conclusion.others()), batch);
+    }
+  }
+
+  private void record(CommitRecord record, Store.Batch batch) {
+    decided.put(record.id(), record);
+    batch.put(key(DECIDED, record.id()), record.encode());
   }
 
   /// Returns the recently removed keys, by which a reader detects that a missing key was created
@@ -223,6 +267,18 @@ public final class Transactions {
         }
         done.result(new Result.Missing());
       }
+      case TransactionRequest.Resolve(TransactionId attempt) -> {
+        CommitRecord record = decided.get(attempt);
+        done.result(
+            new Result.Written(
+                record == null
+                    ? Outcome.Aborted.COLLISION
+                    : new Outcome.Applied(record.version())));
+      }
+      case TransactionRequest.DefineIndexes definitions -> {
+        indexes.define(definitions, batch);
+        done.result(new Result.Missing());
+      }
       case TransactionRequest.Submitted _, TransactionRequest.AwaitTurn _ ->
           throw Invariant.unreachable("no entry of a log: " + request);
     }
@@ -241,23 +297,30 @@ public final class Transactions {
       StateMachine.Done done) {
     List<Step> steps = request.steps();
     Outcome.Aborted fault =
-        isLocked(steps, command, entry) ? Outcome.Aborted.COLLISION : fenced(steps, batch);
+        isBlocked(request, command, entry) ? Outcome.Aborted.COLLISION : fenced(steps, batch);
     if (fault != null) {
       done.result(new Result.Written(fault));
       return;
     }
+    List<RowChange> rows = new ArrayList<>(0);
     this.steps.judge(
         steps,
         command,
         version(entry),
         batch,
+        rows,
         judgement -> {
-          if (judgement.fault() != null) {
-            done.result(new Result.Written(judgement.fault()));
+          Outcome.Aborted abort = faultOfPrepare(judgement, rows, command);
+          if (abort != null) {
+            done.result(new Result.Written(abort));
             return;
           }
           storePrepared(request, judgement, command, entry, batch);
           Version version = version(entry);
+          if (command.isVoting()) {
+            done.result(new Vote(rows, List.of(), false).toResult(version));
+            return;
+          }
           if (!Defect.FORGET_WHAT_WAS_PREPARED.isPlanted()) {
             // Without a timestamp, this outcome never replaces the coordinator's decision when a
             // migration merges them, see MigratedWriteOutcome.
@@ -268,6 +331,44 @@ public final class Transactions {
           }
           done.result(new Result.Written(new Outcome.Applied(version)));
         });
+  }
+
+  /// Returns whether a prepare must be retried, because of a lock or an index that is not defined
+  /// here yet.
+  private boolean isBlocked(TransactionRequest.Prepare request, Command command, LogEntry entry) {
+    if (command.isVoting()) {
+      TableId backfill = TransactionSteps.backfillOf(command);
+      Set<TransactionId> writers = new TreeSet<>();
+      request.ranges().forEach(range -> locks.addWriters(range, writers));
+      if (!writers.isEmpty()
+          || prepared.containsKey(idOf(command))
+          || (backfill != null && !indexes.contains(backfill))) {
+        return true;
+      }
+    }
+    return isLocked(request.steps(), command, entry);
+  }
+
+  private Outcome.@Nullable Aborted faultOfPrepare(
+      TransactionEvaluation judgement, List<RowChange> rows, Command command) {
+    if (judgement.fault() != null) {
+      return judgement.fault();
+    }
+    // A coordinator that requests no vote has yet to learn of the index.
+    if (writesLockedRange(judgement) || (!rows.isEmpty() && !command.isVoting())) {
+      return Outcome.Aborted.COLLISION;
+    }
+    int keyCount = rows.isEmpty() ? 0 : judgement.steps().size();
+    return TransactionSteps.backfillOf(command) == null
+        ? indexes.fault(rows, keyCount)
+        : RowChange.excess(rows, keyCount);
+  }
+
+  private boolean writesLockedRange(TransactionEvaluation judgement) {
+    return locks.hasRanges()
+        && judgement.steps().stream()
+            .anyMatch(
+                step -> step.isWritten() && locks.isInLockedRange(step.encodedKey(), step.next()));
   }
 
   private void storePrepared(
@@ -284,7 +385,8 @@ public final class Transactions {
             request.request(),
             judgement.replacedBytes(),
             judgement.steps(),
-            request.attempt());
+            request.attempt(),
+            request.voting() == null ? null : request.ranges());
     Bytes record =
         command.isRevisedTransaction()
             ? next.encode()
@@ -299,6 +401,9 @@ public final class Transactions {
   private void add(PreparedTransaction next) {
     prepared.put(next.id(), next);
     locks.lock(next.id(), next.steps(), next.replacedBytes() > limits.replacedBytes());
+    if (next.ranges() != null) {
+      locks.lockRanges(next.id(), next.ranges());
+    }
   }
 
   private void decide(
@@ -308,41 +413,66 @@ public final class Transactions {
       Store.Batch batch,
       StateMachine.Done done) {
     List<Step> steps = request.steps();
-    boolean isAlone = request.others().isEmpty();
-    boolean isLocked = isLocked(steps, command, entry);
-    if (isLocked && isAlone) {
-      done.result(TransactionLocks.LOCKED);
+    Conclusion conclusion = command.conclusion();
+    if (conclusion != null && conclusion.refusal() != null) {
+      settle(conclusion.refusal(), command, entry, done);
       return;
     }
-    Outcome.Aborted fault = isLocked ? Outcome.Aborted.COLLISION : fenced(steps, batch);
-    if (fault != null) {
-      settle(fault, command, entry, done);
+    if (isLocked(steps, command, entry)) {
+      defer(request, TransactionLocks.LOCKED, command, entry, done);
       return;
     }
+    Outcome.Aborted stale = fenced(steps, batch);
+    if (stale != null) {
+      settle(stale, command, entry, done);
+      return;
+    }
+    List<RowChange> rows = new ArrayList<>(0);
+    Version version = version(entry);
     this.steps.judge(
         steps,
         command,
-        version(entry),
+        version,
         batch,
+        rows,
         judgement -> {
-          if (judgement.fault() != null) {
-            settle(judgement.fault(), command, entry, done);
-            return;
+          Outcome.Aborted fault =
+              judgement.fault() == null ? indexes.fault(rows, steps.size()) : judgement.fault();
+          if (fault != null) {
+            settle(fault, command, entry, done);
+          } else if (writesLockedRange(judgement)) {
+            defer(request, TransactionLocks.LOCKED, command, entry, done);
+          } else if (!rows.equals(command.expectedRows())) {
+            defer(request, Conclusion.REPLAN, command, entry, done);
+          } else {
+            if (!request.others().isEmpty()) {
+              record(new CommitRecord(idOf(command), version, request.others()), batch);
+            }
+            recordCommit(command, version, batch);
+            this.steps.write(
+                judgement.steps(),
+                version,
+                entry.time(),
+                entry.time(),
+                batch,
+                () -> settle(new Outcome.Applied(version), command, entry, done));
           }
-          Version version = version(entry);
-          if (!isAlone) {
-            CommitRecord record = new CommitRecord(idOf(command), version, request.others());
-            decided.put(record.id(), record);
-            batch.put(key(DECIDED, record.id()), record.encode());
-          }
-          this.steps.write(
-              judgement.steps(),
-              version,
-              entry.time(),
-              entry.time(),
-              batch,
-              () -> settle(new Outcome.Applied(version), command, entry, done));
         });
+  }
+
+  /// Ends a decision that cannot take effect now. It is aborted if participants wait for the stored
+  /// outcome, and otherwise left for the leader to retry.
+  private void defer(
+      TransactionRequest.Decide request,
+      Result.Refused reason,
+      Command command,
+      LogEntry entry,
+      StateMachine.Done done) {
+    if (request.others().isEmpty()) {
+      done.result(reason);
+    } else {
+      settle(Outcome.Aborted.COLLISION, command, entry, done);
+    }
   }
 
   private boolean isLocked(List<Step> steps, Command command, LogEntry entry) {
@@ -445,7 +575,7 @@ public final class Transactions {
   }
 
   List<Store.Range> snapshotRanges() {
-    return List.of(range(DECIDED), range(KNOWN), range(PREPARED));
+    return List.of(range(DECIDED), range(KNOWN), range(PREPARED), indexes.range());
   }
 
   /// Discards the transactions and locks in memory, and reads them from the store.
@@ -455,6 +585,7 @@ public final class Transactions {
     prepared.clear();
     decided.clear();
     format1.clear();
+    indexes.clear();
     isFormatKnown = false;
     isClosed = false;
     isLoading = true;
@@ -469,7 +600,11 @@ public final class Transactions {
 
   private void loadKnown(Store store, Runnable done) {
     isLoading = false;
-    StateMachineLoader.page(store, range(KNOWN), this::loadKnown, done);
+    StateMachineLoader.page(
+        store,
+        range(KNOWN),
+        this::loadKnown,
+        () -> StateMachineLoader.page(store, indexes.range(), indexes::load, done));
   }
 
   private void loadKnown(List<Store.Entry> records) {
@@ -484,7 +619,9 @@ public final class Transactions {
       add(
           switch (format) {
             case Format1Transactions.FORMAT -> format1.load(in);
-            case PreparedTransaction.FORMAT, PreparedTransaction.FORMAT_RELEASABLE ->
+            case PreparedTransaction.FORMAT,
+                PreparedTransaction.FORMAT_RELEASABLE,
+                PreparedTransaction.FORMAT_RANGES ->
                 PreparedTransaction.read(format, in);
             default -> throw unknown(format);
           });

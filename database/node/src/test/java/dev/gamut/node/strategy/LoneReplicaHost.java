@@ -36,6 +36,7 @@ import dev.gamut.wire.TransactionRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -330,7 +331,7 @@ public final class LoneReplicaHost implements ReplicaHost {
 
   @Override
   public Catalog catalog() {
-    throw new AssertionError("this is no replica of the catalog");
+    return Catalog.first(new UUID(0, 1), List.of());
   }
 
   @Override

@@ -96,6 +96,8 @@ final class TransactionPreconditions {
           ids.forEach(id -> checkFinished(new Branch(step.partition(), id)));
       case TransactionRequest.Close _,
           TransactionRequest.Submitted _,
+          TransactionRequest.Resolve _,
+          TransactionRequest.DefineIndexes _,
           TransactionRequest.AwaitTurn _ -> {}
     }
   }

@@ -16,6 +16,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.internal.OperationIdDots;
 import dev.gamut.rpc.RequestChannel;
 import dev.gamut.wire.FindLatestWrite;
+import dev.gamut.wire.IndexRejection;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
@@ -50,6 +51,11 @@ final class RetryHandler {
   }
 
   void answered(OperationAttempt attempt, Response answer) {
+    Result stored = IndexRejection.outcomeOf(answer.result());
+    if (stored != null) {
+      answered(attempt, new Response(answer.requestId(), stored, answer.receipt()));
+      return;
+    }
     PendingOperation pending = attempt.pending;
     if (pending.isDone()) {
       return;

@@ -125,6 +125,7 @@ public final class ConsensusReplica extends ProtocolEventProcessor<RaftEvent> im
     this.reads = new LinearizableReads(host, descriptor, reader, answeredBy, locks.reads());
     if (transactions != null) {
       transactions.confirmLeadershipWith(reads::confirmLeadership);
+      transactions.readRangesWith(items.ranges());
       reader.views().coordinateWith(transactions::serve, this::writeToLog, this::needsFullDisk);
     }
     this.replicaReads = new RaftReplicaReads(descriptor);

@@ -23,6 +23,7 @@ import dev.gamut.replication.raft.message.RaftEffect;
 import dev.gamut.replication.raft.message.RaftEvent;
 import dev.gamut.replication.raft.message.RaftEvent.Proposal;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.IndexRejection;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowRequestDetails.Wait;
@@ -167,6 +168,9 @@ final class PendingWrites {
               call.request().operation());
       boolean isRepeated = call instanceof LoggedCall logged && logged.isRepeated();
       Command logged = isRepeated ? command.asRetry() : inCurrentFormat(command);
+      if (call instanceof LoggedCall entry && entry.conclusion() != null) {
+        logged = logged.concluding(entry.conclusion());
+      }
       call.waitsFor(Wait.LOG, nowNanos);
       proposals.add(new Proposal(++lastId, logged.encode()));
       proposed.add(new Proposed(lastId, call));
@@ -231,14 +235,13 @@ final class PendingWrites {
       Appended first = appended.removeFirst();
       if (first.index() == index && first.term() == applied.entry().term()) {
         if (TransactionLocks.LOCKED.equals(applied.result())) {
-          resubmit.accept(first.call());
+          locks.retryLocked(first.call(), () -> resubmit.accept(first.call()));
           continue;
         }
         AppliedStateReader.Guarantee guarantee =
             reader.guarantee(Level.Kind.LINEARIZABLE, () -> answeredBy.holding(index), index);
-        first
-            .call()
-            .answer(applied.result(), reader.receipt(first.call(), guarantee, applied.result()));
+        Result result = IndexRejection.toResponse(applied.result());
+        first.call().answer(result, reader.receipt(first.call(), guarantee, result));
       } else {
         // Another leader's entry has overwritten this write's entry.
         answerUnknown(first.call());

@@ -191,7 +191,7 @@ public final class AppliedStateReader {
       respond.run();
       return;
     }
-    expiry.delete(
+    expiry.settle(
         expired.encodedKey(),
         expired.item(),
         refused -> {

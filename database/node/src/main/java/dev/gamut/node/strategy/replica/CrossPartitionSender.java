@@ -37,7 +37,7 @@ public interface CrossPartitionSender {
 
   /// The partitions of a transaction.
   ///
-  /// @param steps the steps for each partition
+  /// @param steps the steps of single keys, for each partition
   /// @param fault why the transaction is invalid; null if it is valid
   /// @param fingerprints the checksums by which a retry of the transaction is recognized; see
   ///   [TransactionRequest#fingerprints]

@@ -6,7 +6,11 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.LogClock;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.TransactionRequest;
+import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 ///     hide      a read omits an item whose deadline has passed ([#now])
 ///     settle    if the log's time has not reached that deadline, a linearizable read first deletes
-///               the item with a log entry ([#delete])
+///               the item with a log entry ([#settle])
 ///     reclaim   a background scan finds expired items and frees their space ([ItemMaintenance])
 ///
 /// Node clocks differ slightly. If a log orders the writes ([#byLog]), an item that a linearizable
@@ -32,6 +36,8 @@ public final class ItemExpiry {
   private final Consumer<NodeCall> writes;
   private final LogClock clock = new LogClock();
   private @Nullable HybridTime lastApplied;
+  private boolean isLogTimeOnly;
+  private BooleanSupplier hasSynchronousIndexes = () -> false;
 
   private ItemExpiry(
       ReplicaHost host,
@@ -61,11 +67,18 @@ public final class ItemExpiry {
     return new ItemExpiry(host, partition, logTime, writes);
   }
 
+  /// Returns an instance by which only the items whose deadline the log has passed have expired.
+  static ItemExpiry atLogTime(ReplicaHost host, Supplier<HybridTime> logTime) {
+    ItemExpiry expiry = new ItemExpiry(host, null, logTime, _ -> {});
+    expiry.isLogTimeOnly = true;
+    return expiry;
+  }
+
   /// Returns the current time for deciding whether an item has expired: this node's wall-clock time
   /// or, if it is later, an estimate of the log's current time.
   public long now() {
     HybridTime applied = logTime.get();
-    if (Defect.EXPIRE_BY_LOG_ALONE.isPlanted()) {
+    if (isLogTimeOnly || Defect.EXPIRE_BY_LOG_ALONE.isPlanted()) {
       return applied.millis();
     }
     if (partition == null) {
@@ -95,6 +108,27 @@ public final class ItemExpiry {
     if (probe != null && partition != null) {
       probe.steps().omitting(partition.id(), encodedKey, expired, logTime.get().millis());
     }
+  }
+
+  /// Sets the test of whether deleting an item can require the partitions of an index.
+  void onIndexed(BooleanSupplier isIndexed) {
+    hasSynchronousIndexes = isIndexed;
+  }
+
+  /// Advances the log's time past an expired item's deadline. That normally deletes the item. In a
+  /// table with a synchronous index it logs an entry without effect instead, so that reads do not
+  /// depend on the index's partitions.
+  ///
+  /// @param done receives null on success, and otherwise the error
+  void settle(Bytes encodedKey, Item expired, Consumer<Result.@Nullable Refused> done) {
+    if (partition == null || !hasSynchronousIndexes.getAsBoolean()) {
+      delete(encodedKey, expired, done);
+      return;
+    }
+    Operation noChange =
+        new Operation.OfTransaction(new TransactionRequest.DefineIndexes(0, List.of()));
+    writes.accept(
+        InternalCall.of(host, partition, noChange, result -> done.accept(refusal(result))));
   }
 
   /// Deletes an expired item with a log entry whose timestamp is past the item's deadline.

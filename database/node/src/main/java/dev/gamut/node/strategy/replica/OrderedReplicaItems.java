@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// ordered: expiration, index builds, change feed retention and migration progress.
 public final class OrderedReplicaItems {
   private final AppliedStateReader reader;
+  private final @Nullable LockedRangeReader ranges;
   private final @Nullable ItemMaintenance maintenance;
   private final @Nullable ChangeRetention retention;
   private final @Nullable MigrationSteps migration;
@@ -52,8 +53,11 @@ public final class OrderedReplicaItems {
     Transactions transactions = machine.transactions();
     if (transactions != null) {
       transactions.locks().setReaderClock(expiry::now);
+      expiry.onIndexed(() -> !transactions.indexes().isEmpty());
     }
     LocalIndexes indexes = machine.indexes();
+    this.ranges =
+        indexes == null ? null : new LockedRangeReader(host, descriptor, indexes, appliers);
     this.reader =
         new AppliedStateReader(
             host,
@@ -116,6 +120,11 @@ public final class OrderedReplicaItems {
 
   public AppliedStateReader reader() {
     return reader;
+  }
+
+  /// Returns the reader of the ranges that transactions lock; null if the partition has no items.
+  public @Nullable LockedRangeReader ranges() {
+    return ranges;
   }
 
   /// Returns whether the replica has the data for a read, which it may not while an online

@@ -5,12 +5,17 @@ import static java.time.Duration.ofMillis;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
 import dev.gamut.base.Version;
+import dev.gamut.model.Condition;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.TableId;
 import dev.gamut.node.statemachine.TransactionLocks;
+import dev.gamut.node.strategy.replica.LoggedCall;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaErrorResponses;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.RangeLock;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowRequestDetails.Wait;
 import dev.gamut.wire.TransactionRequest;
@@ -39,6 +44,10 @@ import org.jspecify.annotations.Nullable;
 /// waits for its *turn*, behind all earlier transactions that need the same keys, even those that
 /// are waiting themselves. Otherwise a transaction with many keys could starve. Its keys are then
 /// reserved against other transactions until it locks them or the reservation expires.
+///
+/// A transaction that locks a range also waits behind the writes to that range that are already
+/// waiting. A *reservation* is a turn that belongs to the reruns of a transaction ([RerunTracker]).
+/// It blocks single writes too, and the rerun skips the queue.
 ///
 /// The queue is not replicated, and a new leader starts with an empty one. It only reduces
 /// conflicts; correctness depends on [TransactionLocks] alone.
@@ -84,6 +93,9 @@ public final class LockQueue {
 
   private boolean isReplaced;
 
+  /// Whether this queue has ever had a reservation. Most never do.
+  private boolean hasReserved;
+
   private record WaitingWrite(
       NodeCall call,
       List<KeyUse> keys,
@@ -100,11 +112,19 @@ public final class LockQueue {
     /// overlapping reads could keep a key locked indefinitely.
     List<WaitingWrite> earlierWrites = List.of();
 
+    /// If this is a reservation, for how long it lasts once it is granted; otherwise 0.
+    long reserveNanos;
+
+    /// The ticket whose reservation this transaction may use; 0 for none.
+    long ticket;
+
+    final boolean hasRanges;
     boolean hasWaited;
     boolean isHeld;
 
     Turn(List<KeyUse> keys, Consumer<Result> answer, long untilNanos) {
       this.keys = keys;
+      this.hasRanges = keys.stream().anyMatch(key -> key.range() != null);
       this.answer = answer;
       this.untilNanos = untilNanos;
     }
@@ -148,23 +168,47 @@ public final class LockQueue {
 
   /// Returns whether a write must wait for a lock. If so, `then` runs when the lock is released.
   public boolean waits(NodeCall call, Runnable then) {
-    if (isUnlocked()) {
+    boolean concludes = call instanceof LoggedCall logged && logged.conclusion() != null;
+    return !concludes && waits(call, false, then);
+  }
+
+  /// Runs `retry` for a write that met a lock when it was applied, once that lock is released.
+  public void retryLocked(NodeCall call, Runnable retry) {
+    if (locks == null || !locks.hasRanges() || !waits(call, true, retry)) {
+      retry.run();
+    }
+  }
+
+  /// @param hasMetLock whether to assume that the result of an update matches any range lock
+  private boolean waits(NodeCall call, boolean hasMetLock, Runnable then) {
+    if (isUnlocked() && turns.isEmpty()) {
       return false;
     }
     Operation operation = call.request().operation();
-    List<KeyUse> keys =
+    List<Step> steps =
         switch (operation) {
-          case Operation.Write write -> List.of(new KeyUse(write.encodedKey(), false, true));
-          case Operation.OfTransaction(
-                  TransactionRequest.Decide(List<Step> steps, var others, _, _))
-              when others.isEmpty() ->
-              keys(steps);
+          case Operation.Write write ->
+              List.of(
+                  new Step(0, TableId.CATALOG, write.encodedKey(), new Condition.Always(), write));
+          case Operation.OfTransaction(TransactionRequest.Decide decide)
+              when decide.others().isEmpty() ->
+              decide.steps();
+          case Operation.OfTransaction(TransactionRequest.Submitted all) -> all.steps();
           default -> List.of();
         };
+    List<KeyUse> keys = hasMetLock ? usesWhileQueued(steps, List.of()) : keys(steps);
     Set<TransactionId> blockers =
         operation instanceof Operation.KeepChanges keep && locks != null
             ? locks.blockersOf(keep)
             : holders(keys);
+    if (hasReserved) {
+      turns.forEach(
+          (id, turn) -> {
+            if (turn.reserveNanos > 0 && turn.isHeld && conflict(keys, turn.keys)) {
+              blockers.add(id);
+            }
+          });
+    }
     if (blockers.isEmpty() || LOCK_MISSED.isTaken()) {
       return false;
     }
@@ -187,6 +231,35 @@ public final class LockQueue {
     return keys;
   }
 
+  static List<KeyUse> uses(List<Step> steps, List<RangeLock> ranges) {
+    List<KeyUse> uses = keys(steps);
+    ranges.forEach(range -> uses.add(KeyUse.of(range)));
+    return uses;
+  }
+
+  /// Returns the uses of a request that has met a lock. The results of its updates are unknown, so
+  /// they wait for every range lock that covers their keys.
+  static List<KeyUse> usesWhileQueued(List<Step> steps, List<RangeLock> ranges) {
+    List<KeyUse> uses = uses(steps, ranges);
+    for (int i = 0; i < steps.size(); i++) {
+      Operation.Write write = steps.get(i).write();
+      if (write != null && write.derivesValue()) {
+        uses.set(i, uses.get(i).withoutValue());
+      }
+    }
+    return uses;
+  }
+
+  /// Returns the ID under which a ticket's reservation is queued. No transaction has this ID.
+  static TransactionId reservationOf(long ticket) {
+    return new TransactionId(0, ticket, -1);
+  }
+
+  boolean isReserved(long ticket) {
+    Turn turn = ticket == 0 || !hasReserved ? null : turns.get(reservationOf(ticket));
+    return turn != null && turn.isHeld;
+  }
+
   /// Returns the transactions whose locks would block an entry for these keys that is proposed now.
   private Set<TransactionId> holders(List<KeyUse> keys) {
     Set<TransactionId> found = new TreeSet<>();
@@ -194,6 +267,12 @@ public final class LockQueue {
       return found;
     }
     for (KeyUse key : keys) {
+      RangeLock range = key.range();
+      if (range != null) {
+        locks.addWriters(range, found);
+      } else if (key.isWritten() && locks.hasRanges()) {
+        locks.addRangeHolders(key.encodedKey(), key.next(), found);
+      }
       locks.addHolders(key.encodedKey(), key.isWritten(), found);
     }
     found.removeAll(ending);
@@ -214,8 +293,12 @@ public final class LockQueue {
     return found;
   }
 
-  /// Returns whether two sets of keys conflict: they share a key that at least one of them writes.
+  /// Returns whether two sets of keys conflict: they share a key that at least one of them writes,
+  /// or one writes to a range of the other.
   private static boolean conflict(List<KeyUse> some, List<KeyUse> others) {
+    if (blocksRange(some, others) || blocksRange(others, some)) {
+      return true;
+    }
     if (PAIRWISE_KEYS_MAX.isExceededBy(Math.min(some.size(), others.size()))) {
       Map<Bytes, Boolean> wanted = new HashMap<>();
       some.forEach(key -> wanted.put(key.encodedKey(), key.isWritten()));
@@ -231,11 +314,37 @@ public final class LockQueue {
     return false;
   }
 
+  /// Returns whether a range among `some` blocks a write among `others`. Ranges follow the keys.
+  private static boolean blocksRange(List<KeyUse> some, List<KeyUse> others) {
+    for (int i = some.size() - 1; i >= 0; i--) {
+      RangeLock range = some.get(i).range();
+      if (range == null
+          || Defect.IGNORE_RANGE_LOCKS.isPlanted()
+          || Defect.LOCK_RANGE_OVER_PREPARED.isPlanted()) {
+        break;
+      }
+      for (KeyUse other : others) {
+        if (other.isWritten() && range.blocks(other.encodedKey(), other.next())) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   /// Returns whether locking these keys now would conflict with another transaction.
   boolean isBusy(TransactionId id, List<KeyUse> keys) {
+    return isBusy(id, keys, 0);
+  }
+
+  /// @param ticket whose reservation the transaction may use; 0 for none
+  boolean isBusy(TransactionId id, List<KeyUse> keys, long ticket) {
     Turn own = turns.get(id);
     if (own != null && own.isHeld) {
       return false;
+    }
+    if (isReserved(ticket)) {
+      return !holders(id, keys).isEmpty();
     }
     for (Turn turn : turns.values()) {
       if (turn != own && conflict(keys, turn.keys)) {
@@ -245,28 +354,47 @@ public final class LockQueue {
     return !holders(id, keys).isEmpty() || !precedingWrites(keys).isEmpty();
   }
 
-  /// Returns the waiting writes that precede a consistent read of these keys, or none if the keys
-  /// are those of another kind of transaction.
+  /// Returns the waiting writes that precede a consistent read of these keys, or the range locks of
+  /// another kind of transaction.
   private List<WaitingWrite> precedingWrites(List<KeyUse> keys) {
-    return writes.isEmpty() || keys.stream().anyMatch(key -> key.isRead() || key.isWritten())
-        ? List.of()
-        : writes.stream().filter(write -> conflict(keys, write.keys())).toList();
+    if (writes.isEmpty()) {
+      return List.of();
+    }
+    boolean onlyLocks = keys.stream().noneMatch(key -> key.isRead() || key.isWritten());
+    return writes.stream()
+        .filter(write -> onlyLocks ? conflict(keys, write.keys()) : blocksRange(keys, write.keys()))
+        .toList();
   }
 
   /// Queues a transaction, and responds once its keys are reserved for it. If it has read a key
   /// that another transaction is about to write, it receives a conflict immediately, because it has
   /// to read that key again in any case.
   void await(TransactionId id, List<KeyUse> keys, long untilNanos, Consumer<Result> answer) {
+    await(id, new TransactionRequest.AwaitTurn(id.request(), keys), untilNanos, answer);
+  }
+
+  void await(
+      TransactionId attempt,
+      TransactionRequest.AwaitTurn request,
+      long untilNanos,
+      Consumer<Result> answer) {
+    boolean reserves = request.reserveNanos() > 0;
+    TransactionId id = reserves ? reservationOf(request.ticket()) : attempt;
+    List<KeyUse> keys = request.keys();
+    hasReserved |= reserves;
     Turn known = turns.get(id);
     if (isReplaced) {
       answer.accept(ReplicaErrorResponses.REPLACED);
     } else if (known == null) {
-      if (TURN_COUNT_MAX.isReachedBy(turns.size()) || hasStaleReads(id, keys)) {
+      boolean hasPriority = reserves || isReserved(request.ticket());
+      if (TURN_COUNT_MAX.isReachedBy(turns.size()) || (!hasPriority && hasStaleReads(id, keys))) {
         answer.accept(COLLISION);
         return;
       }
       Turn turn = new Turn(keys, answer, untilNanos);
       turn.earlierWrites = precedingWrites(keys);
+      turn.reserveNanos = request.reserveNanos();
+      turn.ticket = request.ticket();
       turns.put(id, turn);
       proceed();
     } else if (known.isHeld) {
@@ -369,28 +497,35 @@ public final class LockQueue {
 
   private boolean isHolding(TransactionId id) {
     return locking.containsKey(id)
+        || (id.client() == 0 && turns.containsKey(id))
         || (locks != null && locks.isHolding(id) && !ending.contains(id));
   }
 
   private void proceedTurns(List<Runnable> next) {
     // The keys of the earlier transactions, and whether any of them writes the key.
     Map<Bytes, Boolean> wanted = new HashMap<>();
+    List<Turn> earlier = new ArrayList<>();
+    boolean hasRanges = false;
     long now = nowNanos.getAsLong();
     for (Map.Entry<TransactionId, Turn> entry : turns.entrySet()) {
       Turn turn = entry.getValue();
+      hasRanges |= turn.hasRanges;
       if (!turn.isHeld) {
-        boolean isFree =
+        boolean isFirst =
             turn.keys.stream().noneMatch(key -> conflictsWith(wanted.get(key.encodedKey()), key))
-                && holders(entry.getKey(), turn.keys).isEmpty()
+                && !(hasRanges
+                    && earlier.stream().anyMatch(other -> conflict(turn.keys, other.keys)))
                 && turn.earlierWrites.stream().noneMatch(writes::contains);
-        if (isFree) {
+        if ((isFirst || isReserved(turn.ticket)) && holders(entry.getKey(), turn.keys).isEmpty()) {
           turn.isHeld = true;
-          turn.untilNanos = now + RESERVATION_NANOS.get() + extensionNanos;
+          long heldNanos = turn.reserveNanos > 0 ? turn.reserveNanos : RESERVATION_NANOS.get();
+          turn.untilNanos = now + heldNanos + extensionNanos;
           Result result = turn.hasWaited ? GRANTED_AFTER_WAIT : GRANTED;
           next.add(() -> turn.answer.accept(result));
         }
         turn.hasWaited = true;
       }
+      earlier.add(turn);
       turn.keys.forEach(key -> wanted.merge(key.encodedKey(), key.isWritten(), Boolean::logicalOr));
     }
   }

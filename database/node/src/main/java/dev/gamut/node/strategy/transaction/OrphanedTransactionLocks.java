@@ -68,10 +68,12 @@ final class OrphanedTransactionLocks {
     others.send(
         prepared.home(),
         prepared.operation(),
-        new TransactionRequest.Abort(
-            prepared.request(),
-            Outcome.Aborted.COLLISION,
-            state.retries().fingerprintsOf(prepared)),
+        prepared.ranges() != null
+            ? new TransactionRequest.Resolve(prepared.id())
+            : new TransactionRequest.Abort(
+                prepared.request(),
+                Outcome.Aborted.COLLISION,
+                state.retries().fingerprintsOf(prepared)),
         log.timeoutNanos(),
         result -> {
           switch (result) {

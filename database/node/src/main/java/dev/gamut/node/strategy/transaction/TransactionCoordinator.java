@@ -1,6 +1,7 @@
 package dev.gamut.node.strategy.transaction;
 
 import static java.time.Duration.ofMillis;
+import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
@@ -9,19 +10,25 @@ import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
 import dev.gamut.io.Loop;
+import dev.gamut.model.Condition;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Receipt;
 import dev.gamut.node.statemachine.CommitRecord;
 import dev.gamut.node.statemachine.PreparedTransaction;
+import dev.gamut.node.statemachine.RowChange;
 import dev.gamut.node.statemachine.TransactionLocks;
 import dev.gamut.node.statemachine.Transactions;
+import dev.gamut.node.statemachine.Vote;
 import dev.gamut.node.strategy.replica.CrossPartitionSender;
 import dev.gamut.node.strategy.replica.InternalCall;
+import dev.gamut.node.strategy.replica.LockedRangeReader;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.wire.ConsistentReads;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.RangeRead;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.StuckTransactionLock;
 import dev.gamut.wire.TransactionRequest;
@@ -57,6 +64,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The leader of a participant resolves locks that remain too long by asking the home, which aborts
 /// a transaction that it does not know ([OrphanedTransactionLocks]).
+///
+/// Ranges and the rows of synchronous indexes use a variant of this protocol ([VotingCommit]).
 public final class TransactionCoordinator {
   private static final RarePath EARLY_RESEND = new RarePath("transaction.finish-resent");
   private static final Limit CHECK_INTERVAL_NANOS =
@@ -88,13 +97,16 @@ public final class TransactionCoordinator {
 
   final ReplicaHost host;
   final CrossPartitionSender others;
-  private final PartitionDescriptor descriptor;
+  final PartitionDescriptor descriptor;
   final Transactions state;
   final LockQueue queue;
   final TransactionLogSubmitter log;
   private final OrphanedTransactionLocks orphanedLocks;
   final DecisionHold hold;
   final ContendedKeys contended = new ContendedKeys();
+  final SynchronousIndexes indexes = new SynchronousIndexes(this);
+  final VotingCommits voting = new VotingCommits(this);
+  private @Nullable LockedRangeReader ranges;
 
   /// The participants that did not prepare in time in their latest transaction. Later transactions
   /// that involve them get a shorter prepare timeout, so that they hold their other locks only
@@ -157,6 +169,11 @@ public final class TransactionCoordinator {
     confirmLeadership = confirm;
   }
 
+  /// Sets the reader of the ranges that transactions lock in this partition.
+  public void readRangesWith(@Nullable LockedRangeReader reader) {
+    ranges = reader;
+  }
+
   /// Handles a transaction request on the leader.
   public void handle(NodeCall call, TransactionRequest request) {
     followLeadership();
@@ -169,10 +186,14 @@ public final class TransactionCoordinator {
         call.answer(UNDECIDED, null);
       }
       case TransactionRequest.Abort _ when awaitsRetries() -> call.answer(UNDECIDED, null);
-      case TransactionRequest.AwaitTurn(int checksum, List<KeyUse> keys) -> {
+      case TransactionRequest.Resolve(TransactionId attempt) when voting.isRunning(attempt) ->
+          call.answer(UNDECIDED, null);
+      case TransactionRequest.Resolve _ -> log.submitEnding(call);
+      case TransactionRequest.DefineIndexes _ -> log.submit(call);
+      case TransactionRequest.AwaitTurn turn -> {
         queue.await(
-            TransactionId.of(operation, checksum),
-            keys,
+            TransactionId.of(operation, turn.request()),
+            turn,
             call.deadlineNanos(),
             result -> call.answer(result, null));
         schedule();
@@ -210,7 +231,16 @@ public final class TransactionCoordinator {
   /// Submits a write to the log. If a snapshot of several partitions is opening its views, the
   /// write waits until this partition's view is open ([WritePause]).
   public void write(NodeCall call) {
-    hold.writes.admit(() -> log.submit(call));
+    if (indexes.delays(call, () -> write(call))) {
+      return;
+    }
+    if (!state.indexes().isEmpty() && call.request().operation() instanceof Operation.Write write) {
+      Step step =
+          new Step(0, descriptor.table(), write.encodedKey(), new Condition.Always(), write);
+      voting.write(call, write, List.of(step));
+    } else {
+      hold.writes.admit(() -> log.submit(call));
+    }
   }
 
   /// Executes a snapshot's request to delay commit decisions, open a view or resume decisions. See
@@ -239,10 +269,15 @@ public final class TransactionCoordinator {
   }
 
   private void prepare(NodeCall call, TransactionRequest.Prepare prepare) {
+    if (indexes.delays(call, () -> prepare(call, prepare))) {
+      return;
+    }
     TransactionId id = TransactionId.of(call.request().envelope().operation(), prepare.request());
-    List<KeyUse> keys = LockQueue.keys(prepare.steps());
-    if (queue.isBusy(id, keys)) {
-      boolean restarts = prepare.attempt() != 0 && state.locks().isAllLocked();
+    List<KeyUse> keys = LockQueue.uses(prepare.steps(), prepare.ranges());
+    TransactionRequest.Voting vote = prepare.voting();
+    long ticket = vote == null ? 0 : vote.ticket();
+    if (queue.isBusy(id, keys, ticket)) {
+      boolean restarts = (prepare.attempt() != 0 || vote != null) && state.locks().isAllLocked();
       call.answer(restarts ? TransactionLocks.IN_CUTOVER : LockQueue.COLLISION, null);
       return;
     }
@@ -253,8 +288,31 @@ public final class TransactionCoordinator {
             prepare,
             (result, receipt) -> {
               queue.locked(id);
-              call.answer(isOfEarlierAttempt(result, prepare, id) ? ENDED : result, receipt);
+              if (vote == null) {
+                call.answer(isOfEarlierAttempt(result, prepare, id) ? ENDED : result, receipt);
+              } else {
+                completeVote(call, vote, result, receipt);
+              }
             }));
+  }
+
+  /// Adds the items in the locked ranges to the vote of a successful prepare, and responds.
+  private void completeVote(
+      NodeCall call, TransactionRequest.Voting request, Result result, @Nullable Receipt receipt) {
+    boolean isReserved = queue.isReserved(request.ticket());
+    if (!(result instanceof Result.Written(Outcome.Changed prepared))
+        || (request.ranges().isEmpty() && !isReserved)) {
+      call.answer(result, receipt);
+      return;
+    }
+    List<RowChange> changes = Vote.of(prepared).changes();
+    requireNonNull(ranges)
+        .read(
+            request.ranges(),
+            matches ->
+                call.answer(
+                    new Vote(changes, matches, isReserved).toResult(prepared.version()), receipt),
+            why -> call.answer(new Result.Written(why), null));
   }
 
   /// Returns whether a participant's stored result for a prepare request may belong to an earlier
@@ -300,7 +358,12 @@ public final class TransactionCoordinator {
   }
 
   private void decide(NodeCall call, List<Step> steps) {
-    write(new TransactionEntry(call, new TransactionRequest.Decide(steps), call::answer));
+    TransactionRequest.Decide entry = new TransactionRequest.Decide(steps);
+    if (state.indexes().isEmpty()) {
+      write(new TransactionEntry(call, entry, call::answer));
+    } else {
+      voting.write(call, new Operation.OfTransaction(entry), steps);
+    }
   }
 
   private void commit(NodeCall call, TransactionRequest.Submitted request) {
@@ -314,6 +377,9 @@ public final class TransactionCoordinator {
       }
       return;
     }
+    if (indexes.delays(call, () -> commit(call, request))) {
+      return;
+    }
     List<Step> steps = request.steps();
     if (steps.stream().allMatch(this::isHere)) {
       decide(call, steps);
@@ -325,6 +391,10 @@ public final class TransactionCoordinator {
     if (before != null) {
       DefensiveBranch.DUPLICATE_COMMIT_JOINED.taken();
       before.join(call);
+      return;
+    }
+    if (RangeRead.isIn(call.request().operation()) || indexes.areWrittenBy(steps)) {
+      voting.commit(call, request, id);
       return;
     }
     PendingTransaction next = new PendingTransaction(this, call, id);
@@ -351,7 +421,9 @@ public final class TransactionCoordinator {
   }
 
   private boolean isHere(Step step) {
-    return step.table().equals(descriptor.table()) && descriptor.holds(step.encodedKey());
+    return step.range() == null
+        && step.table().equals(descriptor.table())
+        && descriptor.holds(step.encodedKey());
   }
 
   PartitionId partition() {
@@ -497,6 +569,7 @@ public final class TransactionCoordinator {
     followLeadership();
     List.copyOf(deciding.values()).forEach(each -> each.abandon(error));
     List.copyOf(reading.values()).forEach(each -> each.end(error));
+    voting.abandonAll(error);
   }
 
   public void runMaintenance() {
@@ -528,5 +601,6 @@ public final class TransactionCoordinator {
     }
     List.copyOf(deciding.values()).forEach(each -> each.abandon(CLOSED));
     List.copyOf(reading.values()).forEach(each -> each.end(CLOSED));
+    voting.abandonAll(CLOSED);
   }
 }

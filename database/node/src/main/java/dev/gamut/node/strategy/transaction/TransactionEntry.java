@@ -2,6 +2,7 @@ package dev.gamut.node.strategy.transaction;
 
 import dev.gamut.base.HybridTime;
 import dev.gamut.model.Receipt;
+import dev.gamut.node.statemachine.Conclusion;
 import dev.gamut.node.strategy.replica.LoggedCall;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.wire.Operation;
@@ -18,15 +19,30 @@ final class TransactionEntry implements LoggedCall {
   private final NodeCall original;
   private final Request request;
   private final BiConsumer<Result, @Nullable Receipt> done;
+  private final @Nullable Conclusion conclusion;
   private long index;
   private long term;
   private HybridTime time = HybridTime.ZERO;
 
   TransactionEntry(
       NodeCall original, TransactionRequest entry, BiConsumer<Result, @Nullable Receipt> done) {
+    this(original, new Operation.OfTransaction(entry), null, done);
+  }
+
+  TransactionEntry(
+      NodeCall original,
+      Operation entry,
+      @Nullable Conclusion conclusion,
+      BiConsumer<Result, @Nullable Receipt> done) {
     this.original = original;
-    this.request = new Request(original.request().envelope(), new Operation.OfTransaction(entry));
+    this.request = new Request(original.request().envelope(), entry);
+    this.conclusion = conclusion;
     this.done = done;
+  }
+
+  @Override
+  public @Nullable Conclusion conclusion() {
+    return conclusion;
   }
 
   @Override

@@ -1,0 +1,208 @@
+package dev.gamut.node.strategy.replica;
+
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Text;
+import dev.gamut.model.Item;
+import dev.gamut.model.Limits;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Value;
+import dev.gamut.node.statemachine.ItemWriter;
+import dev.gamut.node.statemachine.LocalIndexes;
+import dev.gamut.node.statemachine.StoreKeys;
+import dev.gamut.storage.Store;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.RangeLock;
+import dev.gamut.wire.RangeRead;
+import dev.gamut.wire.Result;
+import dev.gamut.wire.Selection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the items that match the ranges which a transaction has locked in this partition.
+///
+/// No item can start to match while the lock is held, so the pages need not be read from one state.
+/// An item counts as expired only once the log's time has passed its deadline, which no later
+/// leader can reverse.
+public final class LockedRangeReader {
+  /// More matches than a transaction can account for: its keys, and as many excluded documents.
+  public static final int MATCH_COUNT_MAX = 2 * Limits.TRANSACTION_KEY_COUNT_MAX + 1;
+
+  private static final Limit PAGE_COUNT = new Limit("transaction.range-page", 256, 1, 4);
+  private static final int FIRST_QUERY_COUNT = 16;
+  private static final long EXAMINED_BYTES_MAX = 64 << 20;
+  private static final int MATCH_BYTES_MAX = Limits.TRANSACTION_SIZE_MAX;
+
+  private static final Outcome.Aborted TOO_MANY =
+      new Outcome.Aborted(
+          -1,
+          Text.format(
+              "a range read examines more than %d items or %d MiB in one partition; narrow the"
+                  + " range, or query an index",
+              RangeRead.EXAMINED_MAX, EXAMINED_BYTES_MAX >> 20));
+
+  private final Store store;
+  private final PartitionDescriptor descriptor;
+  private final IndexReader indexes;
+  private final ItemExpiry expiry;
+  private final Supplier<Applier> appliers;
+
+  LockedRangeReader(
+      ReplicaHost host,
+      PartitionDescriptor descriptor,
+      LocalIndexes indexes,
+      Supplier<Applier> appliers) {
+    this.store = host.store();
+    this.descriptor = descriptor;
+    this.appliers = appliers;
+    this.expiry = ItemExpiry.atLogTime(host, () -> appliers.get().position().time());
+    this.indexes = new IndexReader(store, descriptor, indexes, expiry, Item::shown);
+  }
+
+  /// Reads the ranges, and calls one of the callbacks.
+  ///
+  /// @param found receives the encoded keys of each range's matches
+  public void read(
+      List<RangeLock> ranges, Consumer<List<List<Bytes>>> found, Consumer<Outcome.Aborted> failed) {
+    Reads all = new Reads(appliers.get(), ranges.size() + 1, found, failed);
+    for (RangeLock range : ranges) {
+      new Read(all, range).start();
+    }
+    all.completed();
+  }
+
+  /// The reads for one transaction.
+  private static final class Reads {
+    final Applier applier;
+    final List<List<Bytes>> matches = new ArrayList<>();
+    final Consumer<List<List<Bytes>>> found;
+    final Consumer<Outcome.Aborted> failed;
+    Outcome.@Nullable Aborted fault;
+    long matchBytes;
+    int pendingCount;
+
+    Reads(
+        Applier applier,
+        int pendingCount,
+        Consumer<List<List<Bytes>>> found,
+        Consumer<Outcome.Aborted> failed) {
+      this.applier = applier;
+      this.pendingCount = pendingCount;
+      this.found = found;
+      this.failed = failed;
+    }
+
+    void completed() {
+      if (--pendingCount > 0) {
+        return;
+      }
+      if (applier.isClosed()) {
+        failed.accept(Outcome.Aborted.unavailable(-1, "a replica discarded its data"));
+      } else if (fault != null) {
+        failed.accept(fault);
+      } else {
+        found.accept(matches);
+      }
+    }
+  }
+
+  /// The read of one range.
+  private final class Read {
+    private final Reads all;
+    private final RangeLock range;
+    private final List<Bytes> matches = new ArrayList<>();
+    private long examinedCount;
+    private long examinedBytes;
+
+    Read(Reads all, RangeLock range) {
+      this.all = all;
+      this.range = range;
+      all.matches.add(matches);
+    }
+
+    void start() {
+      RangeLock.IndexBounds bounds = range.index();
+      if (bounds != null && bounds.index().id() != 0) {
+        query(bounds, Bytes.EMPTY, FIRST_QUERY_COUNT);
+        return;
+      }
+      Bytes from = range.from().compareTo(descriptor.from()) > 0 ? range.from() : descriptor.from();
+      scan(StoreKeys.item(descriptor.table(), from));
+    }
+
+    private void scan(Bytes from) {
+      Bytes to = range.to();
+      Bytes end = StoreKeys.itemsTo(descriptor);
+      if (to != null && descriptor.holds(to)) {
+        end = StoreKeys.item(descriptor.table(), to);
+      }
+      store.scan(
+          new Store.Range(from, end, PAGE_COUNT.getInt(), Limits.PAGE_SIZE_MAX),
+          page -> {
+            long now = expiry.now();
+            for (Store.Entry entry : page.entries()) {
+              Item item = ItemWriter.decode(entry.value());
+              if (item.deadlineMillis() > now) {
+                examine(StoreKeys.encodedKeyOf(entry.key()), item);
+              }
+            }
+            examinedCount += page.entries().size();
+            proceed(page.next(), this::scan);
+          });
+    }
+
+    private void query(RangeLock.IndexBounds bounds, Bytes start, int count) {
+      long id = bounds.index().id();
+      Result.Refused refused = indexes.refusal(id);
+      if (refused != null) {
+        all.fault = Outcome.Aborted.unavailable(-1, refused.message());
+        all.completed();
+        return;
+      }
+      Selection direction = bounds.isDescending() ? Selection.ALL.descending() : Selection.ALL;
+      indexes.read(
+          new Operation.Query(
+              id, bounds.from(), bounds.to(), start, count, Limits.PAGE_SIZE_MAX, direction),
+          Store.Caller.PATIENT,
+          found -> {
+            Bytes next = found.matches().next();
+            for (Result.Match each : found.matches().items()) {
+              if (bounds.isBeyond(Bytes.concat(each.entry(), each.encodedKey()))) {
+                next = null;
+                break;
+              }
+              examine(each.encodedKey(), each.item());
+            }
+            examinedCount += found.matches().examined();
+            proceed(next, position -> query(bounds, position, PAGE_COUNT.getInt()));
+          });
+    }
+
+    private void examine(Bytes encodedKey, Item item) {
+      Value value = item.single().value();
+      examinedBytes += value.bytes().length();
+      if (matches.size() < MATCH_COUNT_MAX && range.matches(encodedKey, value)) {
+        matches.add(encodedKey);
+        all.matchBytes += encodedKey.length();
+      }
+    }
+
+    private void proceed(@Nullable Bytes next, Consumer<Bytes> readFrom) {
+      boolean isDone = next == null || matches.size() >= MATCH_COUNT_MAX;
+      if (all.matchBytes > MATCH_BYTES_MAX
+          || (!isDone
+              && (examinedCount > RangeRead.EXAMINED_MAX || examinedBytes > EXAMINED_BYTES_MAX))) {
+        all.fault = TOO_MANY;
+      }
+      if (next == null || isDone || all.fault != null || all.applier.isClosed()) {
+        all.completed();
+      } else {
+        readFrom.accept(next);
+      }
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package dev.gamut.node.strategy.transaction;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableId;
+import dev.gamut.node.statemachine.RowChange;
+import dev.gamut.wire.RangeLock;
+import dev.gamut.wire.TransactionRequest.KeyUse;
+import dev.gamut.wire.TransactionRequest.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The keys and ranges that a [VotingCommit] prepares concurrently, and what the votes have shown.
+final class PrepareWave {
+  final SortedMap<PartitionId, Participant> participants = new TreeMap<>();
+
+  /// The table of the index whose rows the participants report for all keys; null for none.
+  @Nullable TableId backfill;
+
+  private Outcome.@Nullable Aborted abort;
+  private boolean needsRetry;
+
+  /// The share of one partition.
+  static final class Participant {
+    final List<Step> steps = new ArrayList<>();
+    final List<RangeLock> ranges = new ArrayList<>();
+
+    /// For each range, the function that receives the encoded keys of its matches.
+    final List<Consumer<List<Bytes>>> checks = new ArrayList<>();
+
+    List<RowChange> changes = List.of();
+
+    List<KeyUse> uses() {
+      return LockQueue.uses(steps, ranges);
+    }
+  }
+
+  Participant at(PartitionId partition) {
+    return participants.computeIfAbsent(partition, _ -> new Participant());
+  }
+
+  /// Adds a range lock to each partition of a table that it overlaps.
+  void lock(Table table, RangeLock range, Consumer<List<Bytes>> check) {
+    Bytes to = range.to();
+    if (to != null && range.from().compareTo(to) >= 0) {
+      return;
+    }
+    List<PartitionDescriptor> all = table.partitions();
+    for (int i = table.indexOf(range.from());
+        i < all.size() && (to == null || all.get(i).from().compareTo(to) < 0);
+        i++) {
+      Participant participant = at(all.get(i).id());
+      participant.ranges.add(range);
+      participant.checks.add(check);
+    }
+  }
+
+  /// Records a reason to abort. A conflict takes precedence, because a transaction that has read
+  /// outdated items may not make the same writes when it is rerun.
+  void abort(Outcome.Aborted why) {
+    if (abort == null || (why.isCollision() && !abort.isCollision())) {
+      abort = why;
+    }
+  }
+
+  /// Records that the outcome is open until another attempt has checked more.
+  void retry() {
+    needsRetry = true;
+  }
+
+  boolean needsRetry() {
+    return needsRetry && (abort == null || !abort.isCollision());
+  }
+
+  Outcome.@Nullable Aborted abortReason() {
+    return abort;
+  }
+}
