@@ -15,8 +15,10 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.RandomSource;
+import dev.gamut.model.Condition;
 import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Filter;
+import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Member;
 import dev.gamut.model.ModelSamples;
@@ -152,7 +154,26 @@ final class WireSamples {
     TransactionRequest.TransactionId id =
         new TransactionRequest.TransactionId(number(entropy), number(entropy), positive(entropy));
     List<Integer> fingerprints = list(entropy.below(3), () -> positive(entropy));
-    return switch (entropy.below(9)) {
+    return switch (entropy.below(13)) {
+      case 9 -> new TransactionRequest.Resolve(id);
+      case 10 ->
+          new TransactionRequest.Prepare(
+              new PartitionId(positive(entropy)),
+              positive(entropy),
+              steps,
+              List.of(),
+              0,
+              new TransactionRequest.Voting(List.of(rangeLock(entropy)), null, number(entropy)));
+      case 11 ->
+          new TransactionRequest.AwaitTurn(
+              positive(entropy),
+              List.of(
+                  new TransactionRequest.KeyUse(
+                      bytes(entropy, 10), true, true, ModelSamples.value(entropy), null),
+                  TransactionRequest.KeyUse.of(rangeLock(entropy))),
+              number(entropy),
+              natural(entropy));
+      case 12 -> new TransactionRequest.Commit(List.of(rangeStep(entropy)));
       case 0 -> new TransactionRequest.Commit(steps);
       case 6 -> new TransactionRequest.Close();
       case 5 -> TransactionRequest.AwaitTurn.of(positive(entropy), steps);
@@ -175,6 +196,28 @@ final class WireSamples {
       case 4 -> new TransactionRequest.Finish(id, entropy.chance(0.5));
       default -> new TransactionRequest.Forget(List.of(id));
     };
+  }
+
+  private static RangeLock rangeLock(RandomSource entropy) {
+    return RangeLock.of(bytes(entropy, 10), entropy.chance(0.5) ? null : bytes(entropy, 10));
+  }
+
+  private static TransactionRequest.Step rangeStep(RandomSource entropy) {
+    RangeRead.Span span =
+        switch (entropy.below(3)) {
+          case 0 -> new RangeRead.Keys(bytes(entropy, 10), bytes(entropy, 10), null);
+          case 1 -> new RangeRead.Entries(IndexRange.equalTo("i", List.of(natural(entropy))));
+          default -> new RangeRead.Backfill(text(entropy));
+        };
+    Condition always = new Condition.Always();
+    return new TransactionRequest.Step(
+        positive(entropy),
+        new TableId(positive(entropy)),
+        Bytes.EMPTY,
+        always,
+        entropy.chance(0.5) ? null : new Operation.Delete(Bytes.EMPTY, always),
+        new RangeRead(
+            span, null, entropy.chance(0.5), positive(entropy), List.of(positive(entropy))));
   }
 
   private static TransactionRequest.Step step(RandomSource entropy) {
