@@ -46,7 +46,7 @@ public final class WriteRequestValidator {
                 || (use != null && use.intent() == RequestIntent.DIVISIBLE)
             ? null
             : Limit.TRANSACTION_COUNT.fault(
-                (int) steps.stream().filter(step -> step.range() == null).count());
+                steps.stream().filter(step -> step.range() == null).count());
     if (steps.isEmpty() || tooMany != null) {
       return steps.isEmpty() ? "the transaction has no keys" : tooMany;
     }

@@ -66,6 +66,8 @@ final class ItemHistory {
           Reply.ChangesGone _,
           Reply.Changes _,
           Reply.Many _,
+          Reply.IndexIs _,
+          Reply.Duplicates _,
           Reply.Statuses _,
           Reply.Conflicts _,
           Reply.LockIs _,

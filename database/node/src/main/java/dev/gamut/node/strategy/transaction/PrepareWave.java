@@ -12,14 +12,14 @@ import dev.gamut.wire.TransactionRequest.KeyUse;
 import dev.gamut.wire.TransactionRequest.Step;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The keys and ranges that a [VotingCommit] prepares concurrently, and what the votes have shown.
 final class PrepareWave {
-  final SortedMap<PartitionId, Participant> participants = new TreeMap<>();
+  final Map<PartitionId, Participant> participants = new TreeMap<>();
 
   /// The table of the index whose rows the participants report for all keys; null for none.
   @Nullable TableId backfill;

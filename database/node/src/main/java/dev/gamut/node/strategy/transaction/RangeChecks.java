@@ -35,6 +35,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -165,7 +166,7 @@ final class RangeChecks {
   private void addScan(
       PrepareWave wave, Step step, RangeRead range, Table table, RangeRead.Keys keys) {
     RangeLock all = lockOf(keys, table, range.filter());
-    TreeSet<Bytes> listed = listedKeys(range);
+    NavigableSet<Bytes> listed = listedKeys(range);
     Bytes from = all.from();
     Bytes to = all.to();
     if (range.isTruncated()) {
@@ -182,8 +183,8 @@ final class RangeChecks {
     wave.lock(table, lock, requiring(listed, wave, step));
   }
 
-  private TreeSet<Bytes> listedKeys(RangeRead range) {
-    TreeSet<Bytes> keys = new TreeSet<>();
+  private NavigableSet<Bytes> listedKeys(RangeRead range) {
+    NavigableSet<Bytes> keys = new TreeSet<>();
     range.items().forEach(item -> keys.add(steps.get(item).encodedKey()));
     return keys;
   }
