@@ -1,5 +1,6 @@
 package dev.gamut.simulation.invariant;
 
+import dev.gamut.node.statemachine.Conclusion;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
@@ -154,9 +155,17 @@ public final class Preconditions {
 
   private void committed(CommittedCommand step) {
     Operation operation = step.command().operation();
+        Conclusion conclusion = step.command().conclusion();
+    if (conclusion != null) {
+      transactions.concluded(step, conclusion);
+    }
     if (step.tookEffect()) {
       cutovers.written(step);
-      writes.tookEffect(step, writesOf(operation));
+      // Only the conclusion of an attempt with votes is deduplicated.
+      if (!(operation instanceof Operation.OfTransaction(TransactionRequest.Prepare prepare)
+          && prepare.voting() != null)) {
+        writes.tookEffect(step, writesOf(operation));
+      }
       if (operation instanceof Operation.Write write) {
         expiry.tookEffect(step, write);
       }

@@ -1,5 +1,6 @@
 package dev.gamut.simulation.invariant;
 
+import dev.gamut.node.statemachine.Conclusion;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Outcome;
@@ -26,6 +27,9 @@ import java.util.Set;
 /// - a coordinator forgets a commit, or is forgotten with its dropped table, only after every
 ///   participant has finished.
 ///
+/// An attempt with ranges or index rows is decided by its [Conclusion], and can be aborted without
+/// one. Participants do not deduplicate it, so none may prepare it again after committing it.
+///
 /// A coordinator announces a commit as soon as it has executed the entry, but the simulator learns
 /// of the entry only when the store has accepted it. A participant may thus be seen to commit
 /// first, and is then checked when the decision appears.
@@ -51,6 +55,9 @@ final class TransactionPreconditions {
   /// The participants that committed before the decision of their coordinator appeared.
   private final Map<Branch, List<PartitionId>> committedEarly = new HashMap<>();
 
+  /// The participants that have prepared an attempt with votes, and whether they have committed it.
+  private final Map<Branch, Boolean> voters = new HashMap<>();
+
   /// The part of a transaction in one partition.
   private record Branch(PartitionId partition, TransactionId id) {
     boolean sharesOperation(Branch other) {
@@ -74,6 +81,13 @@ final class TransactionPreconditions {
         .removeIf(each -> each.getValue() != sender && each.getKey().sharesOperation(branch));
     switch (request) {
       case TransactionRequest.Prepare prepare -> {
+                if (step.tookEffect() && prepare.voting() != null) {
+          Invariant.check(
+              !Boolean.TRUE.equals(voters.put(branch, false)),
+              "deduplication precondition: %s prepares %s, which it has committed",
+              step,
+              branch.id());
+        }
         if (step.tookEffect()) {
           prepared.put(branch, prepare.home());
           soleAttempts.put(branch, prepare.attempt());
@@ -99,6 +113,23 @@ final class TransactionPreconditions {
           TransactionRequest.Resolve _,
           TransactionRequest.DefineIndexes _,
           TransactionRequest.AwaitTurn _ -> {}
+    }
+  }
+
+  /// A rejected write also commits its attempt if it removes an expired item, which its result does
+  /// not show.
+  void concluded(CommittedCommand step, Conclusion conclusion) {
+    Branch coordinator = new Branch(step.partition(), conclusion.attempt());
+    boolean wasPrepared = prepared.remove(coordinator) != null;
+    if (step.tookEffect()) {
+      Invariant.check(
+          wasPrepared || !voters.containsKey(coordinator),
+          "commit precondition: %s commits %s, whose locks it has released",
+          step,
+          coordinator.id());
+      commit(step, coordinator, conclusion.others());
+    } else if (step.result() instanceof Result.Written(Outcome.Aborted _)) {
+      decided(step, coordinator);
     }
   }
 
@@ -145,7 +176,8 @@ final class TransactionPreconditions {
     if (home == null) {
       return;
     }
-    Branch coordinator = new Branch(home, participant.id());
+        Branch coordinator = new Branch(home, participant.id());
+    boolean needsDecision = voters.replace(participant, commits) == null;
     if (commits && !committed.containsKey(coordinator) && !aborted.contains(coordinator)) {
       committedEarly
           .computeIfAbsent(coordinator, _ -> new ArrayList<>())
@@ -156,7 +188,7 @@ final class TransactionPreconditions {
         committed.getOrDefault(coordinator, List.of()).contains(participant.partition());
     boolean isDropped = catalog.partition(home) == null;
     Invariant.check(
-        commits ? isCommitted : isDropped || (!isCommitted && decided.contains(coordinator)),
+        commits ? isCommitted : isDropped || (!isCommitted && (!needsDecision || decided.contains(coordinator))),
         "finish precondition: %s %s %s, which its coordinator %s has %s",
         step,
         commits ? "commits" : "aborts",
