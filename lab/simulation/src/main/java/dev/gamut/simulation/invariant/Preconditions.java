@@ -1,6 +1,5 @@
 package dev.gamut.simulation.invariant;
 
-import dev.gamut.node.statemachine.Conclusion;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
@@ -16,6 +15,7 @@ import dev.gamut.model.internal.TableState;
 import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockRequest;
 import dev.gamut.node.statemachine.Command;
+import dev.gamut.node.statemachine.Conclusion;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.strategy.replica.IrreversibleStepObserver;
 import dev.gamut.node.strategy.replica.IrreversibleStepObserver.AcceptorKey;
@@ -155,7 +155,7 @@ public final class Preconditions {
 
   private void committed(CommittedCommand step) {
     Operation operation = step.command().operation();
-        Conclusion conclusion = step.command().conclusion();
+    Conclusion conclusion = step.command().conclusion();
     if (conclusion != null) {
       transactions.concluded(step, conclusion);
     }

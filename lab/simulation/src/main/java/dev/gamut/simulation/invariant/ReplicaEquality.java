@@ -50,9 +50,12 @@ public record ReplicaEquality(ReplicaStoreInspector replicas) {
   @Nullable
   public String unfinished(PartitionDescriptor partition) {
     Bytes prefix = StoreKeys.state(partition, "transaction/");
+    Bytes indexDefinitions = StoreKeys.state(partition, "transaction/indexes");
     for (NodeId node : partition.replicas()) {
       List<Store.Entry> left =
-          replicas.entries(node, partition.id(), prefix, StoreKeys.behind(prefix));
+          replicas.entries(node, partition.id(), prefix, StoreKeys.behind(prefix)).stream()
+              .filter(entry -> !entry.key().equals(indexDefinitions))
+              .toList();
       if (!left.isEmpty()) {
         return Text.format(
             "finished transactions: %s keeps %d records of %s", node, left.size(), partition.id());

@@ -1,12 +1,12 @@
 package dev.gamut.simulation.invariant;
 
-import dev.gamut.node.statemachine.Conclusion;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
+import dev.gamut.node.statemachine.Conclusion;
 import dev.gamut.node.statemachine.TransactionLocks;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
@@ -81,7 +81,7 @@ final class TransactionPreconditions {
         .removeIf(each -> each.getValue() != sender && each.getKey().sharesOperation(branch));
     switch (request) {
       case TransactionRequest.Prepare prepare -> {
-                if (step.tookEffect() && prepare.voting() != null) {
+        if (step.tookEffect() && prepare.voting() != null) {
           Invariant.check(
               !Boolean.TRUE.equals(voters.put(branch, false)),
               "deduplication precondition: %s prepares %s, which it has committed",
@@ -176,7 +176,7 @@ final class TransactionPreconditions {
     if (home == null) {
       return;
     }
-        Branch coordinator = new Branch(home, participant.id());
+    Branch coordinator = new Branch(home, participant.id());
     boolean needsDecision = voters.replace(participant, commits) == null;
     if (commits && !committed.containsKey(coordinator) && !aborted.contains(coordinator)) {
       committedEarly
@@ -188,7 +188,9 @@ final class TransactionPreconditions {
         committed.getOrDefault(coordinator, List.of()).contains(participant.partition());
     boolean isDropped = catalog.partition(home) == null;
     Invariant.check(
-        commits ? isCommitted : isDropped || (!isCommitted && (!needsDecision || decided.contains(coordinator))),
+        commits
+            ? isCommitted
+            : isDropped || (!isCommitted && (!needsDecision || decided.contains(coordinator))),
         "finish precondition: %s %s %s, which its coordinator %s has %s",
         step,
         commits ? "commits" : "aborts",
