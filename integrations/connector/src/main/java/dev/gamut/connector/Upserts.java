@@ -5,15 +5,18 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.gamut.base.Invariant;
 import dev.gamut.client.AsyncTable;
+import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
 import dev.gamut.client.ReadOptions;
 import dev.gamut.client.Table;
 import dev.gamut.client.WriteOptions;
 import dev.gamut.client.WriteResult;
+import dev.gamut.model.Catalog;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Refusal;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
 import dev.gamut.model.Value;
@@ -22,10 +25,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
@@ -34,10 +39,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Applies upserts and deletes so that repeating them gives the same result, under every strategy.
 /// The writes of one key are applied in order, and those of different keys concurrently.
+///
+/// In a table with a unique index, writes of different keys can depend on each other: one frees a
+/// value, and the next takes it. A round then ends before the first repeated key, so that a write
+/// cannot take a value that an earlier one still needs, and a duplicate is retried while the round
+/// also writes the document that has the value. No sequence that is valid in order is rejected.
 public final class Upserts {
   /// Nodes shed larger bursts of batch requests, which costs more time than it saves.
   private static final int IN_FLIGHT_MAX = 100;
@@ -47,6 +58,7 @@ public final class Upserts {
   private static final Duration PAUSE = Duration.ofMillis(250);
   private static final String LATE = "the time limit of the batch has passed";
 
+  private final Gamut gamut;
   private final Table table;
   private final boolean reloadsToken;
   private final LongSupplier remainingNanos;
@@ -71,16 +83,17 @@ public final class Upserts {
   /// @param reloadsToken see [ConnectionSettings#reloadsToken]
   /// @param remainingNanos the time left for all writes. None is sent or retried after it, because
   ///   the caller's work may have passed to another process, whose newer values it would overwrite.
-  public Upserts(Table table, boolean reloadsToken, LongSupplier remainingNanos) {
+  public Upserts(Gamut gamut, String table, boolean reloadsToken, LongSupplier remainingNanos) {
     this.reloadsToken = reloadsToken;
-    this.table = table;
+    this.gamut = gamut;
+    this.table = gamut.table(table);
     this.remainingNanos = remainingNanos;
   }
 
   /// Applies all valid writes.
   ///
   /// @param ended receives the index of each write that is applied or invalid, and in the latter
-  ///   case the reason
+  ///   case the reason. A write that violates a unique index is invalid
   /// @throws GamutException if the table accepts no such writes from this client
   public void apply(List<Write> writes, BiConsumer<Integer, Optional<String>> ended)
       throws TimeoutException, InterruptedException {
@@ -88,6 +101,8 @@ public final class Upserts {
     for (int i = 0; i < writes.size(); i++) {
       pending.computeIfAbsent(writes.get(i).key(), unused -> new ArrayDeque<>()).add(i);
     }
+    // The order of a round matters only if a key is repeated, so other batches save a request.
+    Boolean isOrdered = pending.size() == writes.size() ? Boolean.FALSE : null;
     String trouble = null;
     while (!pending.isEmpty()) {
       if (remainingNanos.getAsLong() <= 0) {
@@ -98,30 +113,39 @@ public final class Upserts {
         Thread.sleep(PAUSE);
       }
       try {
-        trouble = applyRound(writes, pending, ended);
+        if (isOrdered == null) {
+          isOrdered = hasUniqueIndex();
+        }
+        trouble = applyRound(writes, nextWrites(pending.values(), isOrdered), pending, ended);
       } catch (GamutException e) {
         trouble = transientOrThrow(e);
       }
     }
   }
 
+  private boolean hasUniqueIndex() {
+    Catalog catalog = gamut.catalog();
+    var found = catalog.table(table.name());
+    return found != null
+        && SynchronousIndex.tablesOf(catalog, found).stream()
+            .anyMatch(rows -> requireNonNull(SynchronousIndex.of(rows.spec())).isUnique());
+  }
+
   /// Removes the writes that end from `pending`, and returns why others must be retried, or null.
   private @Nullable String applyRound(
       List<Write> writes,
+      List<Integer> next,
       Map<Key, ArrayDeque<Integer>> pending,
       BiConsumer<Integer, Optional<String>> ended)
       throws InterruptedException {
     TableSpec spec = table.spec();
     if (spec.strategy().ordersWrites()) {
       // Obtaining a token can fail, which must not happen while writes are in flight.
-      pending.values().stream()
-          .limit(ROUND_COUNT_MAX)
-          .forEach(
-              queue -> {
-                var unused = writes.get(queue.element()).fence().get();
-              });
+      for (int index : next) {
+        var unused = writes.get(index).fence().get();
+      }
     }
-    Map<Integer, CompletableFuture<WriteResult>> round = send(writes, pending.values(), spec);
+    Map<Integer, CompletableFuture<WriteResult>> round = send(writes, next, spec);
     // A write that waited for the cutover of a migration may have needed a context, no fence, or
     // another quorum.
     if ((policy(spec) == ConflictPolicy.LAST_WRITER_WINS || readQuorum(spec) > 0)
@@ -129,23 +153,55 @@ public final class Upserts {
       return null;
     }
     String trouble = null;
-    Map<Integer, String> invalid = new HashMap<>();
+    Map<Integer, GamutException> invalid = new HashMap<>();
+    Map<Integer, Key> blockers = new LinkedHashMap<>();
     for (Map.Entry<Integer, CompletableFuture<WriteResult>> each : round.entrySet()) {
       int index = each.getKey();
-      String failure = await(each.getValue(), reason -> invalid.put(index, reason));
-      if (failure == null) {
-        ended.accept(index, Optional.ofNullable(invalid.get(index)));
-        Key key = writes.get(index).key();
-        ArrayDeque<Integer> queue = requireNonNull(pending.get(key));
-        queue.remove();
-        if (queue.isEmpty()) {
-          pending.remove(key);
-        }
+      String failure = await(each.getValue(), error -> invalid.put(index, error));
+      if (invalid.get(index) instanceof GamutException.DuplicateValueException duplicate) {
+        blockers.put(index, duplicate.existingKey());
+      } else if (failure == null) {
+        remove(pending, writes.get(index).key());
+        ended.accept(index, Optional.ofNullable(invalid.get(index)).map(Throwable::getMessage));
       } else if (trouble == null) {
         trouble = failure;
       }
     }
+    // If a round has only duplicates, the next one would have the same result.
+    Set<Key> changing = new HashSet<>();
+    if (blockers.size() < round.size()) {
+      round.keySet().forEach(index -> changing.add(writes.get(index).key()));
+    }
+    blockers.values().removeIf(changing::contains);
+    for (int index : blockers.keySet()) {
+      remove(pending, writes.get(index).key());
+      ended.accept(index, Optional.ofNullable(invalid.get(index)).map(Throwable::getMessage));
+    }
     return trouble;
+  }
+
+  private static void remove(Map<Key, ArrayDeque<Integer>> pending, Key key) {
+    ArrayDeque<Integer> queue = requireNonNull(pending.get(key));
+    queue.remove();
+    if (queue.isEmpty()) {
+      pending.remove(key);
+    }
+  }
+
+  /// Returns the indexes of the writes that can be sent together, at most one for each key.
+  ///
+  /// @param isOrdered whether no write may overtake one that is not sent
+  private static List<Integer> nextWrites(
+      Collection<ArrayDeque<Integer>> pending, boolean isOrdered) {
+    Stream<Integer> firsts = pending.stream().map(ArrayDeque::element);
+    if (isOrdered) {
+      int firstRepeat =
+          pending.stream()
+              .flatMap(queue -> queue.stream().skip(1).limit(1))
+              .reduce(Integer.MAX_VALUE, Math::min);
+      firsts = firsts.filter(index -> index < firstRepeat).sorted();
+    }
+    return firsts.limit(ROUND_COUNT_MAX).toList();
   }
 
   private boolean acceptsSameWrites(TableSpec one, TableSpec other) {
@@ -175,17 +231,16 @@ public final class Upserts {
     return policy;
   }
 
-  /// Sends the first pending write of some keys, and returns when all of them have ended.
+  /// Sends some of the next writes, and returns when all of them have ended.
   private Map<Integer, CompletableFuture<WriteResult>> send(
-      List<Write> writes, Collection<ArrayDeque<Integer>> pending, TableSpec spec)
-      throws InterruptedException {
+      List<Write> writes, List<Integer> next, TableSpec spec) throws InterruptedException {
     ConflictPolicy policy = policy(spec);
     ReadOptions read = ReadOptions.DEFAULT.quorum(readQuorum(spec));
     Semaphore window = new Semaphore(IN_FLIGHT_MAX);
     Map<Integer, CompletableFuture<WriteResult>> round = new LinkedHashMap<>();
     long bytes = 0;
-    for (ArrayDeque<Integer> queue : pending) {
-      Write write = writes.get(queue.element());
+    for (int index : next) {
+      Write write = writes.get(index);
       window.acquire();
       // Without the context of a read, a write would become a sibling of the old value.
       CompletableFuture<WriteResult> sent =
@@ -195,9 +250,9 @@ public final class Upserts {
                   spec.strategy().ordersWrites() ? write.fence().get() : WriteOptions.DEFAULT)
               : inTime(async -> async.get(write.key(), read))
                   .thenCompose(old -> send(write, WriteOptions.seen(old.context())));
-      round.put(queue.element(), sent.whenComplete((result, failure) -> window.release()));
+      round.put(index, sent.whenComplete((result, failure) -> window.release()));
       bytes += write.value().bytes().length();
-      if (round.size() == ROUND_COUNT_MAX || bytes > ROUND_BYTES_MAX) {
+      if (bytes > ROUND_BYTES_MAX) {
         break;
       }
     }
@@ -221,7 +276,8 @@ public final class Upserts {
   }
 
   /// Returns why a write must be retried, or null if it was applied or is invalid.
-  private @Nullable String await(CompletableFuture<WriteResult> write, Consumer<String> invalid)
+  private @Nullable String await(
+      CompletableFuture<WriteResult> write, Consumer<GamutException> invalid)
       throws InterruptedException {
     try {
       WriteResult result = write.get();
@@ -229,8 +285,9 @@ public final class Upserts {
     } catch (ExecutionException e) {
       Throwable cause = e.getCause();
       if (cause instanceof GamutException.LimitException
-          || cause instanceof GamutException.BadRequestException) {
-        invalid.accept(String.valueOf(cause.getMessage()));
+          || cause instanceof GamutException.BadRequestException
+          || cause instanceof GamutException.DuplicateValueException) {
+        invalid.accept((GamutException) cause);
         return null;
       }
       if (cause instanceof TimeoutException) {

@@ -194,7 +194,8 @@ public final class GamutSinkTask extends SinkTask {
   private void apply(String table, Batch batch, long endNanos) {
     try {
       new Upserts(
-              requireNonNull(gamut).table(table),
+              requireNonNull(gamut),
+              table,
               requireNonNull(config).reloadsToken(),
               () -> endNanos - clockNanos.getAsLong())
           .apply(batch.writes(), (index, fault) -> ended.put(batch.records().get(index), fault));

@@ -79,7 +79,7 @@ final class SinkTest {
       sites.cut("a", "b");
       sites.cut("a", "c");
       assertTrue(table.put("k", "v").isApplied());
-      new Upserts(lagging.table("t"), false, () -> Long.MAX_VALUE)
+      new Upserts(lagging, "t", false, () -> Long.MAX_VALUE)
           .apply(
               List.of(new Upserts.Write(Key.of("k"), Value.TOMBSTONE)),
               (index, error) -> assertTrue(error.isEmpty()));
@@ -183,6 +183,44 @@ final class SinkTest {
     }
     assertEquals("4", table.get("a").text().orElseThrow());
     assertEquals(List.of(0L), deadLetters);
+  }
+
+  private static String seat(int number) {
+    return "{\"seat\":" + number + "}";
+  }
+
+  @Test
+  void aDuplicateValueFailsTheTaskOrBecomesADeadLetter() {
+    Table table = GAMUT.createTable(TableSpec.consensus("duplicates").withPartitions(2));
+    table.openUniqueIndex("by-seat", "seat");
+    add("a", seat(1));
+    put("duplicates", "json", "none");
+    add("b", seat(1));
+    add("c", seat(2));
+
+    String error =
+        assertThrows(DataException.class, () -> put("duplicates", "json", "none")).toString();
+    assertTrue(error.contains("offset 1 ") && error.contains("'by-seat': key 'a'"), error);
+    put("duplicates", "json", "all");
+    assertEquals(List.of(1L), deadLetters);
+    assertFalse(table.get("b").isPresent());
+    assertTrue(table.get("c").isPresent());
+  }
+
+  @Test
+  void uniqueValuesMoveBetweenKeysInTheOrderOfTheRecords() {
+    Table table = GAMUT.createTable(TableSpec.consensus("moves").withPartitions(2));
+    table.openUniqueIndex("by-seat", "seat");
+    // Each pair of keys swaps its seats by way of seat 0.
+    IntStream.rangeClosed(1, 10).forEach(i -> add("k" + i, seat(i)));
+    for (int i = 1; i < 10; i += 2) {
+      add("k" + i, seat(0));
+      add("k" + (i + 1), seat(i));
+      add("k" + i, seat(i + 1));
+    }
+    put("moves", "json", "none");
+    assertEquals(seat(10), table.get("k9").text().orElseThrow());
+    assertEquals(seat(1), table.get("k2").text().orElseThrow());
   }
 
   @Test

@@ -1,6 +1,6 @@
 package dev.gamut.spark;
 
-import dev.gamut.client.Table;
+import dev.gamut.client.Gamut;
 import dev.gamut.connector.Upserts;
 import dev.gamut.model.Key;
 import java.io.IOException;
@@ -32,7 +32,8 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
     public DataWriter<InternalRow> createWriter(int partition, long task) {
       return new Writer(
           new RowEncoder(options, schema),
-          options.client().table(options.table()),
+          options.client(),
+          options.table(),
           options.connection().reloadsToken(),
           new SortKeyCollisions(taskCount));
     }
@@ -66,7 +67,8 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
 
   private static final class Writer implements DataWriter<InternalRow> {
     private final RowEncoder encoder;
-    private final Table table;
+    private final Gamut gamut;
+    private final String table;
     private final boolean reloadsToken;
     private final SortKeyCollisions absentSortKeys;
 
@@ -76,8 +78,13 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
     private long bytes;
 
     Writer(
-        RowEncoder encoder, Table table, boolean reloadsToken, SortKeyCollisions absentSortKeys) {
+        RowEncoder encoder,
+        Gamut gamut,
+        String table,
+        boolean reloadsToken,
+        SortKeyCollisions absentSortKeys) {
       this.encoder = encoder;
+      this.gamut = gamut;
       this.table = table;
       this.reloadsToken = reloadsToken;
       this.absentSortKeys = absentSortKeys;
@@ -101,7 +108,7 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
       SortedMap<Integer, String> invalid = new TreeMap<>();
       long endNanos = System.nanoTime() + TIMEOUT.toNanos();
       try {
-        new Upserts(table, reloadsToken, () -> endNanos - System.nanoTime())
+        new Upserts(gamut, table, reloadsToken, () -> endNanos - System.nanoTime())
             .apply(writes, (index, fault) -> fault.ifPresent(why -> invalid.put(index, why)));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
