@@ -25,6 +25,7 @@ import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Refusal;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
@@ -60,10 +61,10 @@ import org.jspecify.annotations.Nullable;
 /// so the restored table does not need it.
 public final class RestoreRun {
   private static final Limit ENTRY_BYTES = new Limit("restore.entry-bytes", 256 << 10, 1, 500);
-  private static final long INDEX_POLL_MILLIS = 100;
+  static final long INDEX_POLL_MILLIS = 100;
 
   /// The build of a global index may pause this long, while another node takes it over.
-  private static final long INDEX_STALL_NANOS = TimeUnit.MINUTES.toNanos(2);
+  static final long INDEX_STALL_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   private final RestoreCalls calls;
   private final BackupChunkReader chunks;
@@ -146,6 +147,11 @@ public final class RestoreRun {
     note("the tables were published by an earlier run, and are left unchanged");
   }
 
+  /// Returns what is restored, by the name that it will have.
+  public Map<String, TableBackup> targets() {
+    return targets;
+  }
+
   public long items() {
     return items;
   }
@@ -174,6 +180,12 @@ public final class RestoreRun {
     }
     for (String name : targets.keySet()) {
       whileStaged(name, this::awaitIndexes, () -> {});
+    }
+    for (Map.Entry<String, TableBackup> target : targets.entrySet()) {
+      whileStaged(
+          target.getKey(),
+          table -> new StagedIndexBuilds(calls, table, target.getValue()).await(output, this::note),
+          () -> {});
     }
     output.endProgress();
   }
@@ -227,8 +239,10 @@ public final class RestoreRun {
       return published.id();
     }
     TableSpec spec = saved.spec().named(name);
-    if (spec.isCutLater() && saved.items() > 0) {
-      // Its first write came while nodes of release 0.4.0 were being backed up.
+    if (spec.isCutLater()
+        && (saved.items() > 0 || saved.indexes().stream().anyMatch(SavedIndex::isSynchronous))) {
+      // Its first write came while nodes of release 0.4.0 were being backed up, or the build of an
+      // index needs a partition.
       spec = spec.cutAt(List.of());
     }
     if (TableRestore.stagedFor(catalog, name) == null) {
@@ -317,6 +331,7 @@ public final class RestoreRun {
     addIndexes(table, saved, IndexSpec.Scope.LOCAL);
     StagedTable staged = staged(withoutStoppedNodes(table));
     long loaded = new RestoreTableLoader(calls, chunks, saved, staged, output).load();
+    new StagedIndexBuilds(calls, table, saved).start();
     addIndexes(table, saved, IndexSpec.Scope.GLOBAL);
     items += loaded;
   }
@@ -347,7 +362,7 @@ public final class RestoreRun {
   private void addIndexes(Table table, TableBackup saved, IndexSpec.Scope scope)
       throws InterruptedException {
     for (SavedIndex index : saved.indexes()) {
-      if (index.isGlobal() == (scope == IndexSpec.Scope.GLOBAL)) {
+      if (!index.isSynchronous() && index.isGlobal() == (scope == IndexSpec.Scope.GLOBAL)) {
         IndexSpec spec = new IndexSpec(index.name(), index.fields()).with(scope);
         calls.take(new RestoreStep.AddIndex(table.id(), spec));
       }
@@ -359,6 +374,9 @@ public final class RestoreRun {
       return;
     }
     for (Table rows : calls.catalog().indexTables(table)) {
+      if (SynchronousIndex.isTable(rows.spec())) {
+        continue;
+      }
       String index =
           TableRestore.target(table.spec()) + rows.name().substring(table.name().length());
       output.progressInPlace("building the global index " + index);

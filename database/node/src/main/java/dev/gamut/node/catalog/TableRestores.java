@@ -10,16 +10,13 @@ import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Limits;
-import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.PlacementRules;
-import dev.gamut.model.StrategyKind;
 import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
-import dev.gamut.model.TransactionTables;
 import dev.gamut.model.internal.RestoreUndoMark;
 import dev.gamut.model.internal.RestoredTableSwap;
 import dev.gamut.model.lock.LocksTable;
@@ -164,9 +161,8 @@ final class TableRestores {
   private static Catalog withSynchronousIndex(
       Catalog catalog, long version, Table staged, SynchronousIndex wanted) {
     IndexSpec index = wanted.index();
-    TableSpec spec = staged.spec();
     String name = GlobalIndex.tableName(staged.name(), index.name());
-    String fault = TransactionTables.fault(spec.named(TableRestore.target(spec)));
+    String fault = SynchronousIndex.fault(staged.spec());
     if (staged.index(index.name()) != null || catalog.table(name) != null) {
       fault = "it has another index of that name";
     } else if (staged.indexes().size() + catalog.indexTables(staged).size()
@@ -174,23 +170,16 @@ final class TableRestores {
       fault = "it has reached the limit of " + Limits.INDEX_COUNT_MAX + " indexes";
     }
     Invariant.require(fault == null, "%s: %s", cannotHave(staged, index), String.valueOf(fault));
-    TableSpec rows =
-        new TableSpec(
-            name,
-            StrategyKind.CONSENSUS,
-            PartitionBy.HASH,
-            Math.max(1, spec.partitionCount()),
-            spec.replicaCount(),
-            List.of());
-    return TableFactory.add(catalog, version, wanted.recordIn(rows));
+    SynchronousIndex added = SynchronousIndex.building(version, index, wanted.isUnique());
+    return TableFactory.add(
+        catalog, version, added.tableFor(staged, catalog.replicaNodes().size()));
   }
 
   /// Returns whether a synchronous index of a staged table has not checked all of its items yet.
   private static boolean isBuilding(Catalog catalog, Table staged) {
-    return staged.isCut()
-        && SynchronousIndex.tablesOf(catalog, staged).stream()
-            .map(rows -> requireNonNull(SynchronousIndex.of(rows.spec())))
-            .anyMatch(index -> index.state() == SynchronousIndex.State.BUILDING);
+    return SynchronousIndex.tablesOf(catalog, staged).stream()
+        .map(rows -> requireNonNull(SynchronousIndex.of(rows.spec())))
+        .anyMatch(index -> index.state() == SynchronousIndex.State.BUILDING);
   }
 
   /// Lets the restore of a leaderless table proceed without loading data onto `node`. That node's

@@ -16,6 +16,7 @@ import dev.gamut.backup.restore.NamedRestore;
 import dev.gamut.backup.restore.RestoreCalls;
 import dev.gamut.backup.restore.RestoreRun;
 import dev.gamut.backup.restore.RestoredFences;
+import dev.gamut.backup.restore.RestoredIndexes;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
@@ -34,6 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -76,7 +78,8 @@ import picocli.CommandLine.Parameters;
       "  gamut restore abandon orders",
       "",
       "Exit codes: 0 restored completely; 1 the table exists, the replacement is a repeat or"
-          + " cannot be undone, or there is no suitable backup; 3 the outcome is unknown: run it"
+          + " cannot be undone, the items violate a unique index, or there is no suitable"
+          + " backup; 3 the outcome is unknown: run it"
           + " again; 4 the restore is unfinished, the backup or a count is incomplete, or a"
           + " newer backup or restore point was skipped because it is incomplete."
     })
@@ -155,6 +158,14 @@ public final class RestoreCommand extends DataCommand {
               + " issued.")
   private boolean skipsFences;
 
+  @Option(
+      names = "--skip-index",
+      paramLabel = "TABLE.INDEX",
+      description =
+          "Restore the table without this unique or synchronous index, for example because its"
+              + " items have duplicate values. Can be repeated.")
+  private List<String> skippedIndexes = new ArrayList<>();
+
   @Option(names = "--list", hidden = true)
   private boolean lists;
 
@@ -221,7 +232,12 @@ public final class RestoreCommand extends DataCommand {
     var _ = at.time();
     boolean hasSource = location != null || id != null || at.isGiven() || source.isGiven();
     boolean hasOptions =
-        hasSource || allowsIncomplete || isOfCluster || newName != null || replaces;
+        hasSource
+            || allowsIncomplete
+            || isOfCluster
+            || newName != null
+            || replaces
+            || !skippedIndexes.isEmpty();
     if (undone != null) {
       if (hasOptions || lists || abandoned != null) {
         throw CommandException.usage(
@@ -268,7 +284,9 @@ public final class RestoreCommand extends DataCommand {
   private ExitCode restore(RestoreCalls calls, Selection backup, BackupChunkReader chunks)
       throws IOException, InterruptedException {
     Catalog catalog = calls.catalog();
-    Map<String, TableBackup> targets = targets(backup.manifest());
+    List<String> notes = new ArrayList<>();
+    Map<String, TableBackup> targets =
+        indexes().select(targets(backup.manifest()), catalog, notes::add);
     RestoreRun run = new RestoreRun(calls, chunks, backup.id(), targets, output);
     ClusterRestore cluster = new ClusterRestore(calls, run, backup.id(), backup.manifest());
     RestoreConflicts conflicts = new RestoreConflicts(run, backup, at);
@@ -281,6 +299,7 @@ public final class RestoreCommand extends DataCommand {
       }
     }
     NodeReleases.requireSupported(calls.client().members());
+    notes.forEach(run::note);
     RestoreReport report = new RestoreReport(backup, targets, at, output);
     return isDryRun
         ? report.preview(calls.client(), chunks, run)
@@ -291,9 +310,8 @@ public final class RestoreCommand extends DataCommand {
   private Map<String, String> load(
       RestoreCalls calls, Selection backup, RestoreRun run, ClusterRestore cluster)
       throws IOException, InterruptedException {
-    Map<String, TableBackup> targets = targets(backup.manifest());
     // Before anything is staged: building a global index creates the lock table.
-    Map<String, TableBackup> fenced = withRestorableFences(calls, run, backup, targets);
+    Map<String, TableBackup> fenced = withRestorableFences(calls, run, backup, run.targets());
     backup.manifest().tables().stream()
         .filter(table -> isOfCluster || names.contains(table.name()))
         .filter(table -> fenced.containsKey(nameFor(table.name())))
@@ -378,14 +396,22 @@ public final class RestoreCommand extends DataCommand {
     return names.contains(saved) && nameFor(saved).equals(TableRestore.target(unfinished.spec()));
   }
 
+  private RestoredIndexes indexes() {
+    return new RestoredIndexes(replaces, Set.copyOf(skippedIndexes));
+  }
+
   private String nameFor(String saved) {
     return newName == null ? saved : newName;
   }
 
   private Map<String, TableBackup> targets(Manifest manifest) {
     Map<String, TableBackup> targets = new LinkedHashMap<>();
-    for (String name : isOfCluster ? manifest.tableNames() : names) {
-      TableBackup table = Objects.requireNonNull(manifest.table(name));
+    Manifest restorable = manifest.with(manifest.restorableTables());
+    for (String name : isOfCluster ? restorable.tableNames() : names) {
+      TableBackup table = restorable.table(name);
+      if (table == null) {
+        throw CommandException.refused(name + " is an index", "Restore its table instead.");
+      }
       // A table of which nothing was read is not an empty table.
       if (table.status() != Manifest.Status.MISSING) {
         targets.put(nameFor(name), skipsFences ? RestoredFences.withoutForeign(table) : table);
@@ -430,13 +456,13 @@ public final class RestoreCommand extends DataCommand {
       // A concurrent run may have finished between the first check and the staging.
       new RestoreConflicts(run, backup, at).requireNoRepeat(catalog);
     }
-    Map<String, TableBackup> targets = targets(backup.manifest());
     for (Table table : run.existingTables(catalog)) {
       // Without a staged table, the publication fails.
       Table staged = TableRestore.stagedFor(catalog, table.name());
       if (staged != null) {
-        TableBackup saved = Objects.requireNonNull(targets.get(table.name()));
-        RevertedSettings.describe(catalog.withGlobalIndexes(table), staged.spec(), saved.indexes())
+        TableBackup saved = Objects.requireNonNull(run.targets().get(table.name()));
+        indexes().requireKept(table, saved, catalog);
+        RevertedSettings.describe(catalog, table, staged.spec(), saved.indexes())
             .forEach(run::note);
       }
     }

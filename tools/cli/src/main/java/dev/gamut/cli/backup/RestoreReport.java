@@ -80,8 +80,7 @@ record RestoreReport(
       return;
     }
     TableSpec fitted = TableFit.fit(saved.spec(), catalog.replicaNodes());
-    RevertedSettings.describe(catalog.withGlobalIndexes(current), fitted, saved.indexes())
-        .forEach(run::note);
+    RevertedSettings.describe(catalog, current, fitted, saved.indexes()).forEach(run::note);
   }
 
   /// The count in a manifest includes expired items, and excludes the changes since a base backup.

@@ -1,7 +1,9 @@
 package dev.gamut.cli.backup;
 
+import dev.gamut.backup.repository.Manifest.SavedIndex;
 import dev.gamut.backup.restore.RestoreCalls;
 import dev.gamut.backup.restore.RestoreSwapUndo;
+import dev.gamut.backup.restore.RestoredIndexes;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
@@ -96,7 +98,7 @@ final class RestoreUndo {
     List<String> earlier =
         all.stream().filter(this::followsAnother).map(RestoredTableSwap::name).toList();
     fields.put("replacedEarlier", earlier);
-    String notes = describeAbsent(absent) + describeEarlier(earlier);
+    String notes = describeAbsent(absent) + describeEarlier(earlier) + describeLostIndexes(pending);
     if (!isDryRun) {
       undo.run(skipsFences);
     }
@@ -120,6 +122,28 @@ final class RestoreUndo {
     Table previous = catalog.table(swap.isUndone(catalog) ? swap.name() : swap.kept());
     RestoredTableSwap earlier = previous == null ? null : RestoredTableSwap.thatPublished(previous);
     return earlier != null && earlier.name().equals(swap.name());
+  }
+
+  /// Warns of the unique indexes that only the restored tables have.
+  private String describeLostIndexes(List<RestoredTableSwap> pending) {
+    StringBuilder text = new StringBuilder();
+    for (RestoredTableSwap swap : pending) {
+      Table restored = catalog.table(swap.name());
+      Table previous = catalog.table(swap.kept());
+      if (restored == null || previous == null) {
+        continue;
+      }
+      List<SavedIndex> remaining = RestoredIndexes.uniqueIndexes(catalog, previous);
+      for (SavedIndex index : RestoredIndexes.uniqueIndexes(catalog, restored)) {
+        if (remaining.stream().noneMatch(index::hasDefinitionOf)) {
+          text.append(
+              Text.format(
+                  "\nafter the undo, table %s has no unique index %s: create it again",
+                  swap.name(), index.name()));
+        }
+      }
+    }
+    return text.toString();
   }
 
   private static String describeEarlier(List<String> names) {

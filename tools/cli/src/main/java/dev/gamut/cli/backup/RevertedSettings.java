@@ -1,8 +1,9 @@
 package dev.gamut.cli.backup;
 
+import dev.gamut.backup.read.BackupSnapshotDescriber;
 import dev.gamut.backup.repository.Manifest.SavedIndex;
 import dev.gamut.base.Text;
-import dev.gamut.model.IndexSpec;
+import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableOptions;
@@ -15,18 +16,18 @@ import java.util.TreeMap;
 final class RevertedSettings {
   private RevertedSettings() {}
 
-  /// @param previous with its global indexes
   /// @param restored the options of the backup, as adapted to this cluster
-  static List<String> describe(Table previous, TableSpec restored, List<SavedIndex> indexes) {
+  static List<String> describe(
+      Catalog catalog, Table previous, TableSpec restored, List<SavedIndex> indexes) {
     String name = previous.name();
     List<String> notes = new ArrayList<>();
     String options = differences(restored.named(name), previous.spec());
     if (!options.isEmpty()) {
       notes.add(Text.format("table %s gets the options of the backup: %s", name, options));
     }
-    for (IndexSpec index : previous.indexes()) {
-      boolean isGlobal = index.scope() == IndexSpec.Scope.GLOBAL;
-      if (!indexes.contains(new SavedIndex(index.name(), index.fields(), isGlobal))) {
+    for (SavedIndex index : BackupSnapshotDescriber.indexes(catalog, catalog, previous)) {
+      // A unique index is missing only if the operator has skipped it.
+      if (!index.isUnique() && indexes.stream().noneMatch(index::hasDefinitionOf)) {
         boolean isNameTaken = indexes.stream().anyMatch(each -> each.name().equals(index.name()));
         notes.add(
             Text.format(

@@ -64,7 +64,7 @@ final class TrialRestore {
     try (ScratchCluster cluster = ScratchCluster.startSingle(folder.resolve("cluster"));
         TcpClient client = cluster.connect()) {
       Map<String, TableBackup> tables = new LinkedHashMap<>();
-      manifest.tables().forEach(table -> tables.put(table.name(), table));
+      manifest.restorableTables().forEach(table -> tables.put(table.name(), table));
       RestoreCalls calls =
           new RestoreCalls(
               new ConnectionOptions("", List.of(), null, TIMEOUT_NANOS / 1e9).calls(client));
@@ -77,7 +77,7 @@ final class TrialRestore {
         restore.publish(false);
       }
       List<String> faults = new ArrayList<>();
-      for (TableBackup table : manifest.tables()) {
+      for (TableBackup table : tables.values()) {
         TableFaults ofTable = new TableFaults(table.name());
         try (BackupItemReader items = BackupItemReader.open(chunks, table, _ -> {})) {
           for (BackupItemReader.Batch batch = items.next(); batch != null; batch = items.next()) {
