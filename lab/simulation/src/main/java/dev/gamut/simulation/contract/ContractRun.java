@@ -54,7 +54,9 @@ public final class ContractRun {
     this.seed = seed;
     this.testsConstraints = testsConstraints;
     RandomSource random = new SeededRandom(seed).purpose("contract");
-    topology = SimulatedSiteTopology.draw(random);
+    SimulatedSiteTopology any = SimulatedSiteTopology.draw(random);
+    // Contended transactions take many round trips, so distant sites complete few of them.
+    topology = testsConstraints && random.chance(0.5) ? any.nearby() : any;
     FaultMode drawn = FaultMode.draw(random);
     mode = faults == null ? drawn : faults;
     mix = mode.mix(random);
@@ -73,7 +75,7 @@ public final class ContractRun {
             1,
             6,
             duration + mode.suspendedNanos(),
-            duration / 25,
+            duration / (testsConstraints ? 50 : 25),
             options,
             EnumSet.allOf(Request.Verb.class));
   }

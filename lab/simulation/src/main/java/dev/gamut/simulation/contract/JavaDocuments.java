@@ -291,7 +291,8 @@ record JavaDocuments(Gamut gamut, Duration deadline) {
     ContractDocument document = write.document();
     DocumentChange change =
         Change.set(ContractDocument.GROUP, document.group())
-            .set(ContractDocument.NUMBER, document.number());
+            .set(ContractDocument.NUMBER, document.number())
+            .orCreate("{}");
     if (write.action() == Action.SET_SLOT) {
       return change.set(ContractDocument.SLOT, document.slot());
     } else if (write.action() == Action.SET_MARK) {

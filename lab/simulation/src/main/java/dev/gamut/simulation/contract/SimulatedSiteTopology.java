@@ -43,6 +43,12 @@ record SimulatedSiteTopology(
             : Clients.values()[random.below(Clients.values().length)]);
   }
 
+  /// Returns this topology with the shortest delay.
+  SimulatedSiteTopology nearby() {
+    return new SimulatedSiteTopology(
+        shape, nodes, sites, special, DELAYS_MILLIS.getFirst() * 1_000_000L, clients);
+  }
+
   String site(int node) {
     return "s" + (node % sites + 1);
   }

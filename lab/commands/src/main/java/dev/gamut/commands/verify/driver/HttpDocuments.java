@@ -236,7 +236,7 @@ record HttpDocuments(HttpExchange http) {
   private static Object change(ContractDocument document, Object step) {
     Object group = set(ContractDocument.GROUP, document.group());
     Object number = set(ContractDocument.NUMBER, document.number());
-    return Map.of("steps", List.of(group, number, step));
+    return Map.of("steps", List.of(group, number, step), "initial", Map.of());
   }
 
   private static Map<String, Object> set(String field, long value) {
