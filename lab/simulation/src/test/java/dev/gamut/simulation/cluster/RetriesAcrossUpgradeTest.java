@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
@@ -17,6 +18,7 @@ import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Condition;
+import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
@@ -107,6 +109,19 @@ final class RetriesAcrossUpgradeTest {
     Reply reply =
         client.await(new Call.Named(put, new OperationId(id.client(), number, 1, id.expires())));
     return assertInstanceOf(Reply.Written.class, reply, reply::toString).outcome();
+  }
+
+  @Test
+  void aUniqueIndexIsNotRequestedUntilTheUpgradeHasFinished() {
+    startBeforeUpgrade();
+    change(new CatalogChange.CreateTable(TABLE));
+    CatalogChange create =
+        new CatalogChange.CreateSynchronousIndex("t", IndexSpec.global("i", "a"), true);
+    Reply reply = client.await(new Call.Change(create, TIMEOUT_NANOS));
+    String message = assertInstanceOf(Reply.Failed.class, reply).failure().message();
+    assertTrue(message.startsWith("not sent: "), message);
+    upgrade();
+    change(create);
   }
 
   @ParameterizedTest

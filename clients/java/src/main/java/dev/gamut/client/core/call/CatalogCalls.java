@@ -1,9 +1,11 @@
 package dev.gamut.client.core.call;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.AdminCall;
+import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.call.ClientCore.CallContext;
@@ -21,6 +23,12 @@ import java.util.function.LongConsumer;
 
 /// Executes catalog changes, and replies once every node or client that must know a change has it.
 final class CatalogCalls {
+  private static final Reply.Failed INDEX_UNSUPPORTED =
+      Reply.Failed.of(
+          Failure.Reason.BAD_REQUEST,
+          "not sent: unique and synchronous indexes require release 0.6.0 on every node: upgrade"
+              + " all nodes first");
+
   private final OperationDispatcher dispatcher;
   private final CatalogRefresh newerCatalog;
 
@@ -30,6 +38,28 @@ final class CatalogCalls {
   }
 
   void execute(CallContext call, CatalogChange change) {
+    if (!(change instanceof CatalogChange.CreateSynchronousIndex) || isUpgraded()) {
+      send(call, change);
+      return;
+    }
+    // A node of release 0.5.0 would close the connection, which leaves the outcome unknown.
+    newerCatalog.find(
+        call,
+        unused -> {
+          if (isUpgraded()) {
+            send(call, change);
+          } else {
+            call.reply(INDEX_UNSUPPORTED);
+          }
+        });
+  }
+
+  private boolean isUpgraded() {
+    CatalogView view = dispatcher.catalog().view();
+    return view != null && view.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6);
+  }
+
+  private void send(CallContext call, CatalogChange change) {
     CallContext context =
         call.call() instanceof AdminCall
             ? call
