@@ -7,11 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.cli.Run;
 import dev.gamut.cli.TestNode;
 import dev.gamut.client.GamutException;
+import dev.gamut.client.Query;
+import dev.gamut.client.Row;
+import dev.gamut.client.Scan;
 import dev.gamut.client.Table;
 import dev.gamut.model.IndexDuplicate;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
+import dev.gamut.model.Limits;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -89,5 +95,36 @@ final class UniqueIndexCommandTest {
     assertTrue(users.indexStatus("by-email").isReady());
     assertEquals(0, users.indexDuplicates("by-email").count());
     assertEquals(1, users.query("by-email").equalTo("a@example.com").count());
+  }
+
+  @Test
+  void rowsWhoseKeysExceedTheKeyLimitArePaged() {
+    Table users = node.client().table("users");
+    String text = "v".repeat(Limits.INDEX_TEXT_SIZE_MAX);
+    List<String> keys = Stream.of("a", "b").map(it -> it.repeat(Limits.KEY_SIZE_MAX)).toList();
+    String fields = "{\"a\":\"" + text + "\",\"b\":\"" + text + "\",\"n\":";
+    users.putJson(keys.getFirst(), fields + "1}");
+    users.openUniqueIndex("long", "a", "b", "n");
+    users.putJson(keys.getLast(), fields + "2}");
+    Query<Row> query = users.query("long").equalTo(text);
+    Scan.Page<Row> first = query.page(1);
+    Scan.Page<Row> second = query.page(1, first.next().orElseThrow());
+    assertEquals(
+        keys, Stream.of(first, second).map(page -> page.items().getFirst().keyText()).toList());
+  }
+
+  @Test
+  void theBuildDividesTransactionsWhoseRowsAreTooLarge() {
+    Table users = node.client().table("users");
+    String tags =
+        IntStream.range(0, 60)
+            .mapToObj(n -> "\"" + "t".repeat(1_000) + n + "\"")
+            .toList()
+            .toString();
+    for (int i = 0; i < 100; i++) {
+      users.putJson("k" + i, "{\"group\":1,\"tags\":" + tags + "}");
+    }
+    users.openSynchronousIndex("by-tag", "group", "tags");
+    assertEquals(100, users.query("by-tag").equalTo(1, "t".repeat(1_000) + 7).count());
   }
 }
