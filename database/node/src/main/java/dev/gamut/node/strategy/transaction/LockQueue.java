@@ -7,9 +7,7 @@ import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Version;
-import dev.gamut.model.Condition;
 import dev.gamut.model.Outcome;
-import dev.gamut.model.TableId;
 import dev.gamut.node.statemachine.TransactionLocks;
 import dev.gamut.node.strategy.replica.LoggedCall;
 import dev.gamut.node.strategy.replica.NodeCall;
@@ -185,18 +183,17 @@ public final class LockQueue {
       return false;
     }
     Operation operation = call.request().operation();
-    List<Step> steps =
+    List<KeyUse> keys =
         switch (operation) {
-          case Operation.Write write ->
-              List.of(
-                  new Step(0, TableId.CATALOG, write.encodedKey(), new Condition.Always(), write));
+          case Operation.Write write -> {
+            KeyUse use = KeyUse.of(write.encodedKey(), false, write);
+            yield List.of(hasMetLock && write.derivesValue() ? use.withoutValue() : use);
+          }
           case Operation.OfTransaction(TransactionRequest.Decide decide)
               when decide.others().isEmpty() ->
-              decide.steps();
-          case Operation.OfTransaction(TransactionRequest.Submitted all) -> all.steps();
+              hasMetLock ? usesWhileQueued(decide.steps(), List.of()) : keys(decide.steps());
           default -> List.of();
         };
-    List<KeyUse> keys = hasMetLock ? usesWhileQueued(steps, List.of()) : keys(steps);
     Set<TransactionId> blockers =
         operation instanceof Operation.KeepChanges keep && locks != null
             ? locks.blockersOf(keep)

@@ -12,6 +12,7 @@ import dev.gamut.node.statemachine.RedisLocks;
 import dev.gamut.node.statemachine.RowChange;
 import dev.gamut.node.statemachine.TransactionLocks;
 import dev.gamut.node.strategy.replica.CrossPartitionSender;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaErrorResponses;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -239,14 +240,26 @@ final class VotingCommit implements VotingAttempt.Listener {
 
   private void predictRows(Operation.Write write) {
     VotingAttempt current = attempt;
-    coordinator.voting.predict(
-        write,
-        changes -> {
-          if (!current.isEnded()) {
-            documents.at(coordinator.partition()).changes = changes;
-            prepareRows();
-          }
-        });
+    Runnable predict =
+        () ->
+            coordinator.voting.predict(
+                write,
+                changes -> {
+                  if (!current.isEnded()) {
+                    documents.at(coordinator.partition()).changes = changes;
+                    prepareRows();
+                  }
+                });
+    // The queue grants a turn before the previous holder's write is in the store. If that takes too
+    // long, this commit's own timer responds.
+    NodeCall waiter = InternalCall.of(call, (_, _) -> {});
+    Operation.Get read = new Operation.Get(write.encodedKey());
+    if (!coordinator
+        .queue
+        .reads()
+        .waits(waiter, read, coordinator.host.monotonicNanos(), predict)) {
+      predict.run();
+    }
   }
 
   private void prepareRows() {

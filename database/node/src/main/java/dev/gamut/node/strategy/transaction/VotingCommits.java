@@ -87,7 +87,7 @@ final class VotingCommits {
   private void start(NodeCall call, List<Step> steps) {
     if (coordinator.isClosed() || coordinator.log.leadingTerm() == 0) {
       call.answer(TransactionResults.UNDECIDED, null);
-    } else if (!joins(call) && !coordinator.queue.waits(call, () -> start(call, steps))) {
+    } else if (!joins(call)) {
       new VotingCommit(coordinator, call, steps).start();
     }
   }
