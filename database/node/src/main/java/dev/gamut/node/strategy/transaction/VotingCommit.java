@@ -55,6 +55,9 @@ final class VotingCommit implements VotingAttempt.Listener {
   /// The reservation for a range delete whose keys keep changing.
   private static final long DELETE_RESERVATION_NANOS = 1_000_000_000;
 
+  /// The number of index partitions up to which a contended commit queues in all of them.
+  private static final int QUEUED_INDEX_PARTITIONS_MAX = 8;
+
   private final TransactionCoordinator coordinator;
   private final NodeCall call;
   private final List<NodeCall> retries = new ArrayList<>(0);
@@ -277,6 +280,11 @@ final class VotingCommit implements VotingAttempt.Listener {
     }
     ranges.addRowsTo(wave);
     rows.addRowsTo(wave, changes, documents.backfill != null);
+    if (!contended.isEmpty() && wave.participants.size() <= QUEUED_INDEX_PARTITIONS_MAX) {
+      // The previous holder of the documents may not have released its rows yet. A conflict there
+      // would cost this commit its turn.
+      contended.addAll(wave.participants.keySet());
+    }
     VotingAttempt current = attempt;
     int[] pendingCount = {1};
     Runnable ready =
