@@ -51,8 +51,8 @@ func (i Index) definition() Index {
 	return i
 }
 
-// CreateIndex creates an index. It fails with the code index_exists if the name is in use. For a
-// synchronous or unique index, it ends with WaitForIndex.
+// CreateIndex creates an index. It fails with the code index_exists if the name is in use, except
+// by an identical synchronous index. For a synchronous or unique index, it ends with WaitForIndex.
 func (t *Table) CreateIndex(ctx context.Context, index Index) error {
 	if err := t.StartIndex(ctx, index); err != nil {
 		return err

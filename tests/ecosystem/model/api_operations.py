@@ -143,9 +143,10 @@ def create_global_index(db, table, index, fields, exist_ok=False):
 
 @operation
 def create_synchronous_index(db, table, index, fields, unique=False, exist_ok=False, wait=True):
+    """Creating an identical index again succeeds, even without `exist_ok`."""
     reject_if(not db.table(table).has_transactions)
     kind = UniqueIndex if unique else SynchronousIndex
-    database.create_index(db, table, index, kind(fields), exist_ok)
+    database.create_index(db, table, index, kind(fields), exist_ok=True)
     if wait:
         await_index(db, table, index)
 
