@@ -22,7 +22,7 @@ STATUSES = {
     "changes_gone": "OUT_OF_RANGE",
     **dict.fromkeys(["condition_not_met", "fenced", "lock_held"], "FAILED_PRECONDITION"),
     **dict.fromkeys(["no_such_table", "no_such_index", "claim_gone"], "NOT_FOUND"),
-    **dict.fromkeys(["table_exists", "index_exists"], "ALREADY_EXISTS"),
+    **dict.fromkeys(["table_exists", "index_exists", "duplicate_value"], "ALREADY_EXISTS"),
 }
 
 
@@ -95,6 +95,10 @@ class GrpcDriver(WireDriver):
         key = [trailers.get(f"gamut-{name}-bin", b"").hex() for name in ("key", "sort")]
         # The trailers omit a long key.
         details["key"] = key if key[0] else UNREPORTED
+        if "gamut-index" in trailers:
+            existing = [trailers.get(f"gamut-existing-{it}-bin", b"") for it in ("key", "sort")]
+            details["existing_key"] = [each.hex() for each in existing]
+            details["index"] = trailers["gamut-index"]
         return Rejected(code, message=error.details(), item=item and int(item), **details)
 
     def send(self, method, **fields):
@@ -129,11 +133,28 @@ class GrpcDriver(WireDriver):
         self.create_index(**index, **{"global": True})
 
     def list_indexes(self, table):
-        scopes = {False: "local", True: "global"}
-        return [
-            {"name": it.name, "fields": list(it.fields), "scope": scopes[getattr(it, "global")]}
-            for it in self.send("DescribeTable", name=table).indexes
-        ]
+        described = self.send("DescribeTable", name=table)
+        assert list(described.indexes) == [it.index for it in described.index_statuses]
+        return list(map(to.index_of, described.index_statuses))
+
+    def start_index(self, table, index, wait_ms, **fields):
+        self.send("CreateSynchronousIndex", table=table, name=index, wait_millis=wait_ms, **fields)
+
+    def index_state(self, table, index, wait_ms):
+        state = self.send("DescribeIndex", table=table, index=index, wait_millis=wait_ms).state
+        return messages.IndexStatus.State.Name(state).removeprefix("STATE_").lower()
+
+    def duplicate_pages(self, table, index, limit):
+        request = {"table": table, "index": index, "limit": limit}
+        while True:
+            page = self.send("ListIndexDuplicates", **request)
+            yield [
+                {"values": list(it.values), "keys": list(map(to.parts_of, it.keys))}
+                for it in page.duplicates
+            ]
+            if not page.resume_token:
+                return
+            request["resume_token"] = page.resume_token
 
     def drop_index(self, table, index):
         self.send("DropIndex", table=table, index=index)
@@ -237,9 +258,8 @@ class GrpcDriver(WireDriver):
         self.send("ScanPage", **request)
 
     def read_index(self, equal=(), start=None, end=None, **options):
-        query = {name: options.pop(name, None) for name in ("table", "index", "level", "limit")}
-        query["equal"] = list(map(to.field_value, equal))
-        query |= {"from": start and to.field_value(start), "to": end and to.field_value(end)}
+        query = {name: options.pop(name, None) for name in ("table", "level", "limit")}
+        query |= to.index_range(options.pop("index"), equal, start, end)
         if not options:
             return self.query_rows(**query)
         request = {"query": query, "selection": to.selection(**options)}

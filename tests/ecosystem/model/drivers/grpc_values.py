@@ -8,7 +8,7 @@ from ..documents import dumps, loads
 from ..generator import given
 from ..patterns import UNREPORTED
 from .http_values import filter_text
-from .wire import Unsupported
+from .wire import RANGE_PARTS, Unsupported
 
 SCAN_BOUNDS = {"prefix", "start", "end", "within", "sort_prefix"}
 
@@ -39,7 +39,7 @@ def step(op, field, value=True, **addition):
 def is_extended(call):
     """Returns whether only WriteItem or TransactItems accepts a write."""
     has_path = any(not isinstance(each["field"], str) for each in call.get("steps", []))
-    return has_path or "if_fields" in call or "returning" in call
+    return has_path or "if_fields" in call or "returning" in call or call.get("op") in RANGE_PARTS
 
 
 def write(**call):
@@ -67,7 +67,28 @@ def write(**call):
 
 
 def part(op, if_fields=None, **call):
+    if op in RANGE_PARTS:
+        return range_part(op, **call)
     return {"update" if op == "change" else op: write(**call), "if_fields": filter_text(if_fields)}
+
+
+def range_part(op, table, where=None, if_only=None, descending=False, limit=None, **source):
+    fields = {"table": table, "where": filter_text(where)}
+    if op == "delete_range":
+        return {"range_delete": fields | {"keys": key_range(**source)}}
+    fields |= {"if_only": if_only, "descending": descending, "limit": limit}
+    if op == "query":
+        return {"range_check": fields | {"query": index_range(**source)}}
+    return {"range_check": fields | {"keys": key_range(**source or {"all": True})}}
+
+
+def key_range(all=None, sort_start="", sort_end="", **bounds):
+    return scan_range(**bounds) | sort_range(sort_start, sort_end) | {"all": all}
+
+
+def index_range(index, equal=(), start=None, end=None):
+    bounds = {"from": start and field_value(start), "to": end and field_value(end)}
+    return {"index": index, "equal": list(map(field_value, equal))} | bounds
 
 
 def scan_range(**bounds):
@@ -119,8 +140,18 @@ def table_of(message):
     return fields | {"splitAt": [each.decode() for each in message.split_at]}
 
 
+def parts_of(key):
+    return [key.partition_key.hex(), key.sort_key.hex()]
+
+
 def key_of(message):
-    return [message.key.partition_key.hex(), message.key.sort_key.hex()]
+    return parts_of(message.key)
+
+
+def index_of(status):
+    index, scope = status.index, "global" if getattr(status.index, "global") else "local"
+    kind = {"scope": scope, "unique": status.unique, "synchronous": status.synchronous}
+    return {"name": index.name, "fields": list(index.fields)} | kind
 
 
 def value_of(owner):
@@ -162,5 +193,8 @@ def holders_of(lock):
 def response_of(result, success):
     if not result.HasField("error"):
         return {"ok": success}
-    version = result.error.current_version or None
-    return {"error": result.error.code, "message": result.error.reason, "current_version": version}
+    error = result.error
+    details = {"current_version": error.current_version or None, "cause": error.cause or None}
+    if error.index:
+        details |= {"index": error.index, "existing_key": parts_of(error.existing_key)}
+    return {"error": error.code, "message": error.reason, **details}

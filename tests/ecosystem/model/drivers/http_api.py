@@ -15,7 +15,7 @@ from ..documents import Rejected, dumps, loads
 from ..generator import given
 from . import http_values as to
 from .http_usage import Usage
-from .wire import BOUNDS, WireDriver, coin, random
+from .wire import BOUNDS, RANGE_PARTS, WireDriver, coin, random
 
 JSON_TYPES = ["application/json", "Application/JSON; charset=utf-8", "text/json", "a/b+json"]
 OTHER_TYPES = [None, "application/octet-stream", "text/plain", "application/x-www-form-urlencoded"]
@@ -152,7 +152,25 @@ class HttpDriver(WireDriver):
         self.send("createIndex", {"name": index, "fields": fields, "scope": "global"}, table=table)
 
     def list_indexes(self, table):
-        return self.send("listIndexes", table=table)["indexes"]
+        indexes = self.send("listIndexes", table=table)["indexes"]
+        return [{"unique": False, "synchronous": False} | it for it in indexes]
+
+    def start_index(self, table, index, fields, wait_ms, unique=False):
+        body = given(name=index, fields=fields, scope=random.choice([None, "global"]))
+        body |= {"unique": True} if unique and coin() else {"unique": unique, "synchronous": True}
+        state = self.send("createIndex", body, table=table, waitMillis=wait_ms)["state"]
+        assert self.response.status == {"ready": 200, "building": 202}[state]
+
+    def index_state(self, table, index, wait_ms):
+        return self.send("describeIndex", table=table, index=index, waitMillis=wait_ms).get("state")
+
+    def duplicate_pages(self, table, index, limit):
+        query = {"table": table, "index": index, "limit": limit}
+        for page in self.pages("listIndexDuplicates", query):
+            yield [
+                {"values": list(map(dumps, it["values"])), "keys": list(map(to.key_of, it["keys"]))}
+                for it in page["duplicates"]
+            ]
 
     def drop_index(self, table, index):
         self.send("dropIndex", table=table, index=index)
@@ -229,7 +247,8 @@ class HttpDriver(WireDriver):
         return [to.error_of(it) if "code" in it else {"ok": it["version"]} for it in results]
 
     def commit(self, parts):
-        return self.send("transact", {"items": [to.entry(**part) for part in parts]})["version"]
+        items = [(to.range_entry if it["op"] in RANGE_PARTS else to.entry)(**it) for it in parts]
+        return self.send("transact", {"items": items})["version"]
 
     def read_all(self, items):
         sent = [{"table": it["table"], **to.json_key(it["key"])} for it in items]

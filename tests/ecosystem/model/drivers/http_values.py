@@ -121,6 +121,30 @@ def entry(key, op="put", value=None, steps=None, initial=None, ttl=None, fenced_
     return found
 
 
+def range_entry(op, table, if_only=None, where=None, descending=False, limit=None, **source):
+    """Returns an item of a transaction that checks or deletes a range."""
+    found = {"table": table} | given(where=None if where is None else filter_of(where), limit=limit)
+    if op == "delete_range":
+        found["delete"] = True
+    else:
+        found |= {"ifOnly": if_only} | ({"descending": descending} if descending or coin() else {})
+    if op == "query":
+        equal = list(map(loads, source.get("equal", [])))
+        is_scalar = len(equal) == 1 and not isinstance(equal[0], list) and coin()
+        found |= {"index": source["index"], "equal": equal[0] if is_scalar else equal}
+        return found | operands(**{"from": source.get("start"), "to": source.get("end")})
+    if source.pop("all", False) or (op == "scan" and not source and coin()):
+        found["all"] = True
+    for name, each in source.items():
+        field = camel_case(RANGE_PARAMETERS.get(name, name).replace("-", "_"))
+        # As in a scan, an empty upper bound of a checked range means that there is none.
+        if each or op == "delete_range" or field not in ("to", "sortTo"):
+            found |= json_bytes(each, field, f"{field}Base64")
+        elif field == "to" and "start" not in source:
+            found["from"] = ""
+    return found
+
+
 def index_value(json_text):
     """Outside an array, anything but a JSON number, boolean or string is an unquoted string."""
     if not json_text or json_text.startswith("["):
@@ -189,4 +213,7 @@ def error_of(body):
         return {"error": body["errorCode"], "message": body["errorDetails"]}
     details = {"current_version": body.get("currentVersion"), "item": body.get("item")}
     details |= {"cause": body.get("cause"), "table": body.get("table"), "key": key_of(body)}
+    if "index" in body:
+        names = [(f"existing{it}", f"existing{it}Base64") for it in ("Key", "Sort")]
+        details |= {"index": body["index"], "existing_key": [hex_of(body, *it) for it in names]}
     return {"error": body["code"], "message": body["reason"], **details}

@@ -14,6 +14,7 @@ from testbed import wait_for
 from ..database import outcome
 from ..documents import Rejected, reject_if
 
+RANGE_PARTS = ("scan", "query", "delete_range")
 CONDITIONS = ("if_absent", "if_present", "if_version")
 BOUNDS = ("prefix", "start", "end", "within", "sort_prefix", "sort_start", "sort_end")
 random = Random()
@@ -114,6 +115,32 @@ class WireDriver:
         except Rejected as error:
             if not (exist_ok and error.response["error"] == "table_exists"):
                 raise
+
+    def create_synchronous_index(self, table, index, exist_ok=False, wait=True, **definition):
+        """Waits either in the request that creates the index, or afterwards."""
+        wait_ms = random.choice([None, 0, 50]) if wait else 0
+        try:
+            self.start_index(table, index, wait_ms=wait_ms, **definition)
+        except Rejected as error:
+            code = error.response["error"]
+            if code == "index_exists" and exist_ok:
+                wanted = {"name": index, "unique": False, "synchronous": True} | definition
+                if not any(wanted.items() <= it.items() for it in self.list_indexes(table)):
+                    raise
+            elif code != "duplicate_value":
+                raise
+        if wait:
+            self.await_index(table, index)
+
+    def await_index(self, table, index):
+        def final_state():
+            state = self.index_state(table, index, wait_ms=random.choice([None, 500]))
+            return state != "building" and (state,)
+
+        reject_if(wait_for(f"the index {index}", final_state) == ("conflicts",), "index_conflicts")
+
+    def index_duplicates(self, table, index):
+        return list(chain.from_iterable(self.duplicate_pages(table, index, random.choice([None, 1]))))
 
     def scan(self, limit=None, **options):
         return list(islice(chain.from_iterable(self.read_range(limit=limit, **options)), limit))

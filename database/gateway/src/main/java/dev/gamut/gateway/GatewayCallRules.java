@@ -52,7 +52,7 @@ public final class GatewayCallRules {
   ///
   /// @throws ApiException if there are no items, or with the index of the first invalid one
   public static <T> Call.Transact transaction(
-      List<T> items, Function<T, Call.Part> decoder, WriteTerms terms) {
+      List<T> items, Function<T, Call.Part> decoder, TransactionRanges ranges, WriteTerms terms) {
     if (items.isEmpty()) {
       throw ApiException.invalid("'items' is empty: a transaction requires at least one item");
     }
@@ -61,10 +61,16 @@ public final class GatewayCallRules {
       try {
         parts.add(decoder.apply(item));
       } catch (ApiException e) {
-        throw new ApiException(
-            ApiError.of(e.error().code(), "items[" + parts.size() + "]: " + e.error().reason()));
+        throw ofItem(parts.size(), e);
       }
     }
-    return new Call.Transact(parts, terms);
+    return new Call.Transact(ranges.link(parts), terms);
+  }
+
+  /// Returns an exception whose message identifies the invalid item of a transaction.
+  static ApiException ofItem(int position, ApiException invalid) {
+    ApiError error = invalid.error();
+    return new ApiException(
+        ApiError.of(error.code(), "items[" + position + "]: " + error.reason()));
   }
 }

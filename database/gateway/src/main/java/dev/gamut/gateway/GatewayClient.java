@@ -134,6 +134,11 @@ public final class GatewayClient implements AutoCloseable {
             world.resources()));
   }
 
+  /// Returns a builder for the ranges of one transaction.
+  public TransactionRanges ranges() {
+    return new TransactionRanges(name -> catalog.get().table(name));
+  }
+
   /// Returns the time that is added to a default timeout for the distance between the nodes.
   public long distanceNanos() {
     return RoundTripEstimate.PER_DEFAULT_TIMEOUT * roundTripNanos();

@@ -14,11 +14,13 @@ import dev.gamut.api.v1.BatchPutResponse;
 import dev.gamut.api.v1.CompareAndSetRequest;
 import dev.gamut.api.v1.CreateIndexRequest;
 import dev.gamut.api.v1.CreateIndexResponse;
+import dev.gamut.api.v1.CreateSynchronousIndexRequest;
 import dev.gamut.api.v1.CreateTableRequest;
 import dev.gamut.api.v1.CreateTableResponse;
 import dev.gamut.api.v1.DeleteRangeRequest;
 import dev.gamut.api.v1.DeleteRangeResponse;
 import dev.gamut.api.v1.DeleteRequest;
+import dev.gamut.api.v1.DescribeIndexRequest;
 import dev.gamut.api.v1.DescribeTableRequest;
 import dev.gamut.api.v1.DescribeTableResponse;
 import dev.gamut.api.v1.DropIndexRequest;
@@ -30,6 +32,9 @@ import dev.gamut.api.v1.GetRequest;
 import dev.gamut.api.v1.GetResponse;
 import dev.gamut.api.v1.GrantClientRequest;
 import dev.gamut.api.v1.GrantClientResponse;
+import dev.gamut.api.v1.IndexStatus;
+import dev.gamut.api.v1.ListIndexDuplicatesRequest;
+import dev.gamut.api.v1.ListIndexDuplicatesResponse;
 import dev.gamut.api.v1.ListLocksRequest;
 import dev.gamut.api.v1.ListLocksResponse;
 import dev.gamut.api.v1.ListTablesRequest;
@@ -71,6 +76,7 @@ import dev.gamut.gateway.ApiFormats;
 import dev.gamut.gateway.CredentialRevocationCheck;
 import dev.gamut.gateway.GatewayCallRules;
 import dev.gamut.gateway.GatewayClient;
+import dev.gamut.gateway.GatewayIndexes;
 import dev.gamut.gateway.GatewayLockClient;
 import dev.gamut.gateway.GatewayRequest;
 import dev.gamut.gateway.RequestMemoryLimiter;
@@ -282,7 +288,9 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
         observer,
         request.hasOperationId(),
         request.getOperationId(),
-        () -> GrpcConversions.transact(GrpcExtendedWrites.requirePlain(request), timeout()));
+        () ->
+            GrpcConversions.transact(
+                GrpcExtendedWrites.requirePlain(request), client.ranges(), timeout()));
   }
 
   @Override
@@ -291,7 +299,7 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
         observer,
         request.hasOperationId(),
         request.getOperationId(),
-        () -> GrpcConversions.transact(request, timeout()));
+        () -> GrpcConversions.transact(request, client.ranges(), timeout()));
   }
 
   @Override
@@ -352,10 +360,7 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
               request.getOperationId());
         },
         Reply.class,
-        reply ->
-            BatchPutResponse.newBuilder()
-                .addAllResults(replies(reply).map(GrpcConversions::result).toList())
-                .build());
+        reply -> GrpcConversions.results(request, replies(reply).toList()));
   }
 
   private static Stream<Reply> replies(Reply reply) {
@@ -448,6 +453,36 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
                         changeTimeout())),
         Reply.class,
         _ -> CreateIndexResponse.getDefaultInstance());
+  }
+
+  private GatewayIndexes indexes(String table) {
+    return new GatewayIndexes(client, ServiceRequestContext.current(), table, changeTimeout());
+  }
+
+  @Override
+  public void createSynchronousIndex(
+      CreateSynchronousIndexRequest request, StreamObserver<IndexStatus> observer) {
+    answer(
+        observer,
+        () -> GrpcIndexes.create(indexes(request.getTable()), request),
+        GrpcIndexes::status);
+  }
+
+  @Override
+  public void describeIndex(DescribeIndexRequest request, StreamObserver<IndexStatus> observer) {
+    answer(
+        observer,
+        () -> GrpcIndexes.describe(indexes(request.getTable()), request),
+        GrpcIndexes::status);
+  }
+
+  @Override
+  public void listIndexDuplicates(
+      ListIndexDuplicatesRequest request, StreamObserver<ListIndexDuplicatesResponse> observer) {
+    answer(
+        observer,
+        () -> GrpcIndexes.duplicates(indexes(request.getTable()), request),
+        GrpcIndexes::response);
   }
 
   @Override
@@ -544,11 +579,7 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
   @Override
   public void describeTable(
       DescribeTableRequest request, StreamObserver<DescribeTableResponse> observer) {
-    unary(
-        observer,
-        () -> new Call.GetTable(request.getName(), changeTimeout()),
-        Reply.TableIs.class,
-        found -> GrpcTableMessages.description(found.table()));
+    answer(observer, () -> indexes(request.getName()).list(), GrpcTableMessages::description);
   }
 
   @Override

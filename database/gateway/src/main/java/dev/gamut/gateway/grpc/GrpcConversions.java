@@ -5,6 +5,7 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.gamut.api.v1.AcquireLockRequest;
 import dev.gamut.api.v1.Addition;
 import dev.gamut.api.v1.BatchPutRequest;
+import dev.gamut.api.v1.BatchPutResponse;
 import dev.gamut.api.v1.CompareAndSetRequest;
 import dev.gamut.api.v1.Condition;
 import dev.gamut.api.v1.DeleteRequest;
@@ -29,7 +30,6 @@ import dev.gamut.api.v1.UpdateRequest;
 import dev.gamut.api.v1.UpdateResponse;
 import dev.gamut.api.v1.Value;
 import dev.gamut.api.v1.WriteResponse;
-import dev.gamut.api.v1.WriteResult;
 import dev.gamut.backup.item.ItemJsonFormat;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Release;
@@ -43,6 +43,7 @@ import dev.gamut.gateway.ApiException;
 import dev.gamut.gateway.ApiFormats;
 import dev.gamut.gateway.GatewayCallRules;
 import dev.gamut.gateway.GatewayLockClient;
+import dev.gamut.gateway.TransactionRanges;
 import dev.gamut.model.Change;
 import dev.gamut.model.Context;
 import dev.gamut.model.DocumentChange;
@@ -58,6 +59,7 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Converts gRPC requests to calls, and replies to gRPC responses. Every switch over a `oneof` is
@@ -257,14 +259,16 @@ final class GrpcConversions {
         WriteTerms.within(timeoutNanos));
   }
 
-  static Call transact(TransactRequest request, long timeoutNanos) {
+  static Call transact(TransactRequest request, TransactionRanges ranges, long timeoutNanos) {
     return GatewayCallRules.transaction(
         request.getItemsList(),
-        item -> GrpcExtendedWrites.ifFields(part(item, timeoutNanos), item.getIfFields()),
+        item -> GrpcExtendedWrites.ifFields(part(item, ranges, timeoutNanos), item.getIfFields()),
+        ranges,
         WriteTerms.within(timeoutNanos));
   }
 
-  private static Call.Part part(TransactRequest.Part item, long timeoutNanos) {
+  private static Call.Part part(
+      TransactRequest.Part item, TransactionRanges ranges, long timeoutNanos) {
     return switch (item.getKindCase()) {
       case PUT -> {
         requirePlain(item.getPut().hasOperationId(), item.getPut().getCondition());
@@ -288,7 +292,9 @@ final class GrpcConversions {
         }
         yield new Call.Part(check.getTable(), key(check.getKey()), condition, null);
       }
-      default ->
+      case RANGE_CHECK -> GrpcRanges.check(item.getRangeCheck(), ranges);
+      case RANGE_DELETE -> GrpcRanges.delete(item.getRangeDelete(), ranges);
+      case KIND_NOT_SET ->
           throw ApiException.invalid("the item has no operation: set put, delete, update or check");
     };
   }
@@ -352,11 +358,19 @@ final class GrpcConversions {
 
   static Error error(ApiError error) {
     @Nullable Version current = error.current();
-    return Error.newBuilder()
+    Error.Builder message = Error.newBuilder();
+    if (error.duplicate() instanceof ApiError.Duplicate(String index, var existing)) {
+      message.setIndex(index);
+      if (existing != null) {
+        message.setExistingKey(key(existing));
+      }
+    }
+    return message
         .setOutcome(error.code().outcome())
-        .setCode(error.code().label())
+        .setCode(error.label())
+        .setCause(Objects.requireNonNullElse(error.cause(), ""))
         .setReason(error.reason())
-        .setAdvice(error.code().advice())
+        .setAdvice(error.advice())
         .setCurrentVersion(current == null || current.equals(Version.NONE) ? "" : current.token())
         .build();
   }
@@ -453,11 +467,22 @@ final class GrpcConversions {
         condition(entry.getCondition()));
   }
 
-  static WriteResult result(Reply reply) {
-    ApiError error = ApiError.of(reply);
-    return error == null
-        ? WriteResult.newBuilder().setVersion(version(reply)).build()
-        : WriteResult.newBuilder().setError(error(error)).build();
+  static BatchPutResponse results(BatchPutRequest request, List<Reply> replies) {
+    BatchPutResponse.Builder response = BatchPutResponse.newBuilder();
+    for (int i = 0; i < replies.size(); i++) {
+      Reply reply = replies.get(i);
+      if (ApiError.of(reply) == null) {
+        response.addResultsBuilder().setVersion(version(reply));
+        continue;
+      }
+      // The entry's condition explains the failure.
+      Call.Entry entry = entry(request.getEntries(i));
+      Call put = new Call.Put(request.getTable(), entry.key(), entry.value(), entry.condition(), 1);
+      response
+          .addResultsBuilder()
+          .setError(error(Objects.requireNonNull(ApiError.ofCall(put, reply))));
+    }
+    return response.build();
   }
 
   static Node node(Reply.MemberStatus member) {

@@ -17,6 +17,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /// Converts errors to gRPC's form: a status, and trailers with the details.
@@ -29,14 +30,20 @@ public final class GrpcErrors {
   private static final Metadata.Key<String> ITEM = key("gamut-item");
   private static final Metadata.Key<String> CAUSE = key("gamut-cause");
   private static final Metadata.Key<String> TABLE = key("gamut-table");
-  private static final Metadata.Key<byte[]> PARTITION_KEY =
-      Metadata.Key.of("gamut-key-bin", Metadata.BINARY_BYTE_MARSHALLER);
-  private static final Metadata.Key<byte[]> SORT_KEY =
-      Metadata.Key.of("gamut-sort-bin", Metadata.BINARY_BYTE_MARSHALLER);
+  private static final Metadata.Key<byte[]> PARTITION_KEY = binaryKey("gamut-key-bin");
+  private static final Metadata.Key<byte[]> SORT_KEY = binaryKey("gamut-sort-bin");
+
+  private static final Metadata.Key<String> INDEX = key("gamut-index");
+  private static final Metadata.Key<byte[]> EXISTING_KEY = binaryKey("gamut-existing-key-bin");
+  private static final Metadata.Key<byte[]> EXISTING_SORT = binaryKey("gamut-existing-sort-bin");
 
   /// The size of the largest key in a trailer. By default, clients reject more than 8 KiB of
   /// trailers.
   private static final int KEY_SIZE_MAX = 1_024;
+
+  /// The length of the longest message about a duplicate, as sent. The existing key is never
+  /// omitted, and can take 5.5 KiB of the trailers.
+  private static final int DUPLICATE_MESSAGE_MAX = 1_024;
 
   /// The trailer that specifies how long a client should wait before a retry. Clients with
   /// automatic retries honor it (gRFC A6).
@@ -50,15 +57,16 @@ public final class GrpcErrors {
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
 
+  private static Metadata.Key<byte[]> binaryKey(String name) {
+    return Metadata.Key.of(name, Metadata.BINARY_BYTE_MARSHALLER);
+  }
+
   /// Returns the gRPC status for an error, and adds the error's details to `trailers`.
   static Status status(ApiError error, Metadata trailers) {
     trailers.put(OUTCOME, error.code().outcome());
-    trailers.put(CODE, error.code().label());
+    trailers.put(CODE, error.label());
     trailers.put(ADVICE, ascii(error.advice()));
-    WriteFailure failure = error.failure();
-    if (failure != null) {
-      describe(failure, trailers);
-    }
+    describeFailure(error, trailers);
     if (error.code().hasPause()) {
       trailers.put(PUSHBACK, PUSHBACK_MILLIS);
     }
@@ -69,20 +77,36 @@ public final class GrpcErrors {
     if (current != null) {
       trailers.put(CURRENT, current.equals(Version.NONE) ? "" : current.token());
     }
-    return Status.fromCode(Status.Code.valueOf(error.code().grpc()))
-        .withDescription(error.reason());
+    return Status.fromCode(Status.Code.valueOf(error.grpcStatus())).withDescription(message(error));
   }
 
-  private static void describe(WriteFailure failure, Metadata trailers) {
-    trailers.put(CAUSE, failure.reason().label());
-    String table = failure.table();
-    if (table != null) {
-      trailers.put(TABLE, table);
+  private static String message(ApiError error) {
+    return error.duplicate() instanceof ApiError.Duplicate(String index, _)
+            && percentEncoded(error.reason()).length() > DUPLICATE_MESSAGE_MAX
+        ? "nothing was changed: duplicate value in the unique index '" + index + "'"
+        : error.reason();
+  }
+
+  private static void describeFailure(ApiError error, Metadata trailers) {
+    String cause = error.cause();
+    if (cause != null) {
+      trailers.put(CAUSE, cause);
     }
-    Key key = failure.key();
-    if (key != null && key.size() <= KEY_SIZE_MAX) {
-      trailers.put(PARTITION_KEY, key.partitionKey().toByteArray());
-      trailers.put(SORT_KEY, key.sortKey().toByteArray());
+    boolean hasSpace = true;
+    if (error.duplicate() instanceof ApiError.Duplicate(String index, Key existing)) {
+      trailers.put(INDEX, index);
+      if (existing != null) {
+        trailers.put(EXISTING_KEY, existing.partitionKey().toByteArray());
+        trailers.put(EXISTING_SORT, existing.sortKey().toByteArray());
+        hasSpace = existing.size() <= KEY_SIZE_MAX;
+      }
+    }
+    if (error.failure() instanceof WriteFailure(_, String table, Key key) && table != null) {
+      trailers.put(TABLE, table);
+      if (key != null && key.size() <= KEY_SIZE_MAX && hasSpace) {
+        trailers.put(PARTITION_KEY, key.partitionKey().toByteArray());
+        trailers.put(SORT_KEY, key.sortKey().toByteArray());
+      }
     }
   }
 
@@ -121,8 +145,7 @@ public final class GrpcErrors {
     return HttpResponse.of(trailersOnly(start, error));
   }
 
-  /// Returns a response that consists of the headers of `start` and the trailers of an error, which
-  /// must not be that of a transaction's item.
+  /// Returns a response that consists of the headers of `start` and the trailers of an error.
   static ResponseHeaders trailersOnly(ResponseHeaders start, ApiError error) {
     Metadata trailers = new Metadata();
     Status status = status(error, trailers);
@@ -130,9 +153,13 @@ public final class GrpcErrors {
         start.toBuilder()
             .endOfStream(true)
             .addInt("grpc-status", status.getCode().value())
-            .add("grpc-message", percentEncoded(error.reason()));
+            .add("grpc-message", percentEncoded(message(error)));
     for (String name : trailers.keys()) {
-      headers.add(name, String.valueOf(trailers.get(key(name))));
+      headers.add(
+          name,
+          name.endsWith(Metadata.BINARY_HEADER_SUFFIX)
+              ? Base64.getEncoder().withoutPadding().encodeToString(trailers.get(binaryKey(name)))
+              : String.valueOf(trailers.get(key(name))));
     }
     return headers.build();
   }

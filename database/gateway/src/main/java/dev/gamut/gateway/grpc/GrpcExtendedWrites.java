@@ -32,6 +32,9 @@ final class GrpcExtendedWrites {
 
   static TransactRequest requirePlain(TransactRequest request) {
     for (TransactRequest.Part item : request.getItemsList()) {
+      if (item.hasRangeCheck() || item.hasRangeDelete()) {
+        throw ApiException.invalid("Transact does not accept ranges: use TransactItems");
+      }
       if (!item.getIfFields().isEmpty() || hasPath(item.getUpdate())) {
         throw ApiException.invalid(
             "Transact accepts neither if_fields nor a step's path: use TransactItems");

@@ -23,6 +23,8 @@ public final class GrpcMethods {
           "ListLocks",
           "ListTables",
           "DescribeTable",
+          "DescribeIndex",
+          "ListIndexDuplicates",
           "Status");
 
   /// The methods whose request has an operation id, which an idempotency key can stand in for.

@@ -28,14 +28,14 @@ final class GrpcPages {
     ScanRequest scan = request.getScan();
     Selection selection = selection(request.getSelection());
     Bytes resume = GrpcConversions.resumeToken(scan.getResumeToken());
-    PageRequest page = page(scan.getLimit(), resume, selection);
+    PageRequest page = page(scan.getLimit(), resume, selection.isCount());
     return SelectiveRead.of(new Call.Scan(scan.getTable(), range(request), page, terms), selection);
   }
 
   static Call query(QueryRequest query, dev.gamut.api.v1.Selection given, ReadTerms terms) {
     Selection selection = selection(given);
     Bytes resume = GrpcConversions.resumeToken(query.getResumeToken());
-    PageRequest page = page(Integer.toUnsignedLong(query.getLimit()), resume, selection);
+    PageRequest page = page(Integer.toUnsignedLong(query.getLimit()), resume, selection.isCount());
     return SelectiveRead.of(
         new Call.Query(query.getTable(), GrpcConversions.range(query), page, terms), selection);
   }
@@ -56,8 +56,8 @@ final class GrpcPages {
   /// A limit that is too large remains so, and the client core rejects it.
   ///
   /// @param limit unsigned; 0 for the default
-  private static PageRequest page(long limit, @Nullable Bytes resume, Selection selection) {
-    int usual = selection.isCount() ? Limits.PAGE_COUNT_MAX : GatewayCallRules.PAGE_COUNT_DEFAULT;
+  static PageRequest page(long limit, @Nullable Bytes resume, boolean isCount) {
+    int usual = isCount ? Limits.PAGE_COUNT_MAX : GatewayCallRules.PAGE_COUNT_DEFAULT;
     int given = limit < 0 ? Integer.MAX_VALUE : (int) Math.min(limit, Integer.MAX_VALUE);
     return new PageRequest(limit == 0 ? usual : given, Limits.PAGE_SIZE_MAX, resume);
   }

@@ -24,7 +24,7 @@ final class GrpcRangeDelete {
         request.hasWhere() ? request.getWhere() : null);
   }
 
-  private static ScanRange range(DeleteRangeRequest request) {
+  static ScanRange range(DeleteRangeRequest request) {
     ScanRequest.Builder scan = ScanRequest.newBuilder();
     ScanRange range =
         switch (request.getRangeCase()) {
@@ -36,7 +36,7 @@ final class GrpcRangeDelete {
     Bytes from = GrpcConversions.bytes(request.getSortFrom());
     Bytes to = GrpcConversions.bytes(request.getSortTo());
     if (request.hasSortTo() && to.isEmpty()) {
-      throw ApiException.invalid("sort_to is empty: omit it to delete up to the last sort key");
+      throw ApiException.invalid("sort_to is empty: omit it to continue to the last sort key");
     }
     if (range instanceof ScanRange.Within(Bytes partitionKey, Bytes prefix)) {
       return ApiException.reading(() -> GatewayCallRules.within(partitionKey, prefix, from, to));

@@ -10,6 +10,7 @@ import dev.gamut.api.v1.Table;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.gateway.ApiException;
+import dev.gamut.gateway.GatewayIndexes;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableAlteration;
@@ -82,16 +83,14 @@ final class GrpcTableMessages {
     return index.with(asked.getGlobal() ? IndexSpec.Scope.GLOBAL : IndexSpec.Scope.LOCAL);
   }
 
-  static DescribeTableResponse description(dev.gamut.model.Table table) {
+  static DescribeTableResponse description(GatewayIndexes.DescribedTable described) {
+    dev.gamut.model.Table table = described.table();
     DescribeTableResponse.Builder response =
         DescribeTableResponse.newBuilder().setTable(write(table.spec()));
     table.partitions().forEach(partition -> response.addPartitions(partition(partition)));
-    for (IndexSpec index : table.indexes()) {
-      response.addIndexes(
-          Index.newBuilder()
-              .setName(index.name())
-              .addAllFields(index.fields())
-              .setGlobal(index.scope() == IndexSpec.Scope.GLOBAL));
+    for (GatewayIndexes.Description index : described.indexes()) {
+      var status = GrpcIndexes.status(index);
+      response.addIndexes(status.getIndex()).addIndexStatuses(status);
     }
     return response.build();
   }

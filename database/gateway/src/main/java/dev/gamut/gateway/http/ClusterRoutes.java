@@ -11,6 +11,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.gateway.ApiException;
 import dev.gamut.gateway.ApiFormats;
 import dev.gamut.gateway.GatewayCallRules;
+import dev.gamut.gateway.GatewayIndexes;
 import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
@@ -72,17 +73,17 @@ final class ClusterRoutes {
   }
 
   private CompletableFuture<HttpResponse> describe(ReceivedHttpRequest exchange) {
-    return routes.answer(
+    return HttpRoutePipeline.answer(
         exchange,
-        new Call.GetTable(exchange.table(), exchange.changeTimeoutNanos()),
-        Reply.TableIs.class,
-        found -> JsonResponses.ok(json -> write(json, found.table())));
+        routes.indexes(exchange).list(),
+        found -> JsonResponses.ok(json -> write(json, found)));
   }
 
-  private static void write(JsonGenerator json, Table table) {
+  private static void write(JsonGenerator json, GatewayIndexes.DescribedTable described) {
+    Table table = described.table();
     TableJson.write(json, table.spec());
     if (!table.indexes().isEmpty()) {
-      IndexRoutes.write(json, table.indexes());
+      IndexRoutes.write(json, described.indexes());
     }
     JsonResponses.list(json, "parts", table.partitions(), ClusterRoutes::write);
   }

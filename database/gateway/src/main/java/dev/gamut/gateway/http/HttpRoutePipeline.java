@@ -18,6 +18,7 @@ import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.CallPayloadSizes;
 import dev.gamut.gateway.CredentialRevocationCheck;
 import dev.gamut.gateway.GatewayClient;
+import dev.gamut.gateway.GatewayIndexes;
 import dev.gamut.gateway.IdempotencyKey;
 import dev.gamut.gateway.RequestBodyTimeout;
 import dev.gamut.gateway.RequestMemoryLimiter;
@@ -59,6 +60,12 @@ final class HttpRoutePipeline {
 
   GatewayClient client() {
     return client;
+  }
+
+  /// Returns the indexes of a request's table.
+  GatewayIndexes indexes(ReceivedHttpRequest exchange) {
+    return new GatewayIndexes(
+        client, exchange.context(), exchange.table(), exchange.changeTimeoutNanos());
   }
 
   /// Produces the response to a request for one endpoint.

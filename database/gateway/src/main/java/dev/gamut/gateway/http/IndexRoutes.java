@@ -2,17 +2,23 @@ package dev.gamut.gateway.http;
 
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SelectiveRead;
 import dev.gamut.gateway.ApiException;
+import dev.gamut.gateway.GatewayIndexes;
+import dev.gamut.model.IndexDuplicate;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
+import dev.gamut.model.IndexStatus;
 import dev.gamut.model.IndexValues;
 import dev.gamut.model.JsonSyntax;
 import dev.gamut.model.Limits;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +31,7 @@ import tools.jackson.databind.JsonNode;
 final class IndexRoutes {
   private static final String INDEXES = "/v1/tables/{table}/indexes";
   private static final String INDEX = INDEXES + "/{index}";
+  private static final String WAIT = "waitMillis";
 
   private final HttpRoutePipeline routes;
 
@@ -35,7 +42,11 @@ final class IndexRoutes {
   List<HttpEndpoint> endpoints() {
     return List.of(
         HttpEndpoint.operation(HttpMethod.GET, INDEXES, this::list),
-        HttpEndpoint.operation(HttpMethod.POST, INDEXES, this::create),
+        HttpEndpoint.operation(HttpMethod.POST, INDEXES, this::create).withQuery(WAIT),
+        HttpEndpoint.operation(HttpMethod.GET, INDEX, this::describe).withQuery(WAIT),
+        HttpEndpoint.operation(HttpMethod.GET, INDEX + "/duplicates", this::duplicates)
+            .withQuery("limit", "token")
+            .withAnswer(Limits.PAGE_SIZE_MAX),
         HttpEndpoint.operation(HttpMethod.DELETE, INDEX, this::drop),
         HttpEndpoint.of(HttpMethod.GET, INDEX + "/items", this::query)
             .withQuery(
@@ -57,29 +68,80 @@ final class IndexRoutes {
   }
 
   private CompletableFuture<HttpResponse> list(ReceivedHttpRequest exchange) {
-    return routes.answer(
+    return HttpRoutePipeline.answer(
         exchange,
-        new Call.GetTable(exchange.table(), exchange.changeTimeoutNanos()),
-        Reply.TableIs.class,
-        found -> JsonResponses.ok(json -> write(json, found.table().indexes())));
+        routes.indexes(exchange).list(),
+        found -> JsonResponses.ok(json -> write(json, found.indexes())));
   }
 
-  static void write(JsonGenerator json, List<IndexSpec> indexes) {
-    JsonResponses.list(
-        json,
-        "indexes",
-        indexes,
-        (_, index) -> {
-          json.writeStringProperty("name", index.name());
-          json.writePOJOProperty("fields", index.fields());
-          json.writeStringProperty("scope", index.scope().label());
-        });
+  private CompletableFuture<HttpResponse> describe(ReceivedHttpRequest exchange) {
+    exchange.refuseOtherParameters();
+    return HttpRoutePipeline.answer(
+        exchange,
+        routes.indexes(exchange).describe(exchange.path("index"), waitNanos(exchange, 0)),
+        found -> JsonResponses.ok(json -> write(json, found)));
+  }
+
+  private static long waitNanos(ReceivedHttpRequest exchange, long defaultMillis) {
+    String given = exchange.given(WAIT);
+    return GatewayIndexes.waitNanos(
+        WAIT, given == null ? defaultMillis : ReceivedHttpRequest.number(WAIT, given));
+  }
+
+  static void write(JsonGenerator json, List<GatewayIndexes.Description> indexes) {
+    JsonResponses.list(json, "indexes", indexes, IndexRoutes::write);
+  }
+
+  private static void write(JsonGenerator json, GatewayIndexes.Description described) {
+    json.writeStringProperty("name", described.index().name());
+    json.writePOJOProperty("fields", described.index().fields());
+    json.writeStringProperty("scope", described.index().scope().label());
+    if (described.state() != null) {
+      json.writeBooleanProperty("synchronous", true);
+      json.writeBooleanProperty("unique", described.isUnique());
+    }
+    writeState(json, described);
+  }
+
+  private static void writeState(JsonGenerator json, GatewayIndexes.Description described) {
+    if (described.state() != null) {
+      json.writeStringProperty("state", described.state().label());
+    }
+    IndexStatus build = described.build();
+    if (build != null) {
+      json.writeNumberProperty("indexed", build.documents());
+      json.writeNumberProperty("percent", build.percent());
+    }
   }
 
   private CompletableFuture<HttpResponse> create(ReceivedHttpRequest exchange) {
     exchange.refuseOtherParameters();
     JsonNode body = JsonRequests.object(exchange.body(), Limits.INDEX_FIELD_COUNT_MAX);
-    JsonRequests.allow(body, List.of("name", "fields", "scope"));
+    JsonRequests.allow(body, List.of("name", "fields", "scope", "synchronous", "unique"));
+    IndexSpec index = index(body);
+    boolean isUnique = JsonRequests.flag(body, "unique");
+    boolean isSynchronous =
+        body.has("synchronous") ? JsonRequests.flag(body, "synchronous") : isUnique;
+    if (isUnique && !isSynchronous) {
+      throw ApiException.invalid("a unique index is synchronous: omit 'synchronous'");
+    }
+    if (!isSynchronous) {
+      if (exchange.hasQuery(WAIT)) {
+        throw ApiException.invalid(WAIT + " requires a synchronous or unique index");
+      }
+      return routes.change(exchange, new CatalogChange.CreateIndex(exchange.table(), index));
+    }
+    if (body.has("scope") && index.scope() != IndexSpec.Scope.GLOBAL) {
+      throw ApiException.invalid("a synchronous or unique index is global: omit 'scope'");
+    }
+    long waitNanos = waitNanos(exchange, GatewayIndexes.WAIT_MILLIS_MAX);
+    return HttpRoutePipeline.answer(
+        exchange,
+        routes.indexes(exchange).create(index, isUnique, () -> waitNanos),
+        IndexRoutes::created);
+  }
+
+  private static IndexSpec index(JsonNode body) {
     List<String> fields = new ArrayList<>();
     for (JsonNode field : JsonRequests.list(body, "fields")) {
       if (!field.isString()) {
@@ -88,12 +150,41 @@ final class IndexRoutes {
       fields.add(field.stringValue());
     }
     String scope = body.has("scope") ? JsonRequests.text(body, "scope") : "";
-    IndexSpec index =
-        ApiException.reading(
-            () ->
-                new IndexSpec(JsonRequests.text(body, "name"), fields)
-                    .with(scope.isEmpty() ? IndexSpec.Scope.LOCAL : IndexSpec.Scope.parse(scope)));
-    return routes.change(exchange, new CatalogChange.CreateIndex(exchange.table(), index));
+    return ApiException.reading(
+        () ->
+            new IndexSpec(JsonRequests.text(body, "name"), fields)
+                .with(scope.isEmpty() ? IndexSpec.Scope.LOCAL : IndexSpec.Scope.parse(scope)));
+  }
+
+  private static HttpResponse created(GatewayIndexes.Description index) {
+    return HttpResponse.of(
+        index.state() == SynchronousIndex.State.READY ? HttpStatus.OK : HttpStatus.ACCEPTED,
+        MediaType.JSON,
+        JsonResponses.json(
+            json -> {
+              json.writeStringProperty("outcome", "done");
+              writeState(json, index);
+            }));
+  }
+
+  private CompletableFuture<HttpResponse> duplicates(ReceivedHttpRequest exchange) {
+    exchange.refuseOtherParameters();
+    return HttpRoutePipeline.answer(
+        exchange,
+        routes.indexes(exchange).duplicates(exchange.path("index"), ItemRoutes.page(exchange)),
+        page ->
+            JsonResponses.ok(
+                json -> {
+                  JsonResponses.list(json, "duplicates", page.duplicates(), IndexRoutes::write);
+                  ItemRoutes.token(json, page.resume());
+                }));
+  }
+
+  private static void write(JsonGenerator json, IndexDuplicate duplicate) {
+    json.writePOJOProperty("values", duplicate.values());
+    JsonResponses.list(json, "keys", duplicate.keys(), JsonResponses::write);
+    json.writeBooleanProperty("moreKeys", duplicate.hasMoreKeys());
+    json.writeBooleanProperty("oversized", duplicate.isOversized());
   }
 
   private CompletableFuture<HttpResponse> drop(ReceivedHttpRequest exchange) {

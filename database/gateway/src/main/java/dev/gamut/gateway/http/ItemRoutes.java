@@ -506,7 +506,8 @@ final class ItemRoutes {
 
   private CompletableFuture<HttpResponse> transact(ReceivedHttpRequest exchange) {
     exchange.refuseOtherParameters();
-    Call call = TransactionJson.read(exchange.body(), exchange.timeoutNanos());
+    Call call =
+        TransactionJson.read(exchange.body(), routes.client().ranges(), exchange.timeoutNanos());
     return routes.answer(
         exchange,
         named(exchange, call),

@@ -98,18 +98,24 @@ final class JsonRequests {
     }
     List<Object> scalars = new ArrayList<>();
     for (JsonNode each : tree(name, () -> EXACT.readTree(json))) {
-      if (each.isString()) {
-        scalars.add(each.stringValue());
-      } else if (each.isBoolean()) {
-        scalars.add(each.booleanValue());
-      } else if (each.isNumber()) {
-        scalars.add(each.decimalValue());
-      } else {
-        throw ApiException.invalid(
-            name + " contains " + each + ", which is not a string, number or boolean");
-      }
+      scalars.add(scalar(name, each));
     }
     return scalars;
+  }
+
+  /// Returns a string, number or boolean.
+  static Object scalar(String name, JsonNode node) {
+    if (node.isString()) {
+      return node.stringValue();
+    }
+    if (node.isBoolean()) {
+      return node.booleanValue();
+    }
+    if (node.isNumber()) {
+      return node.decimalValue();
+    }
+    throw ApiException.invalid(
+        name + " contains " + node + ", which is not a string, number or boolean");
   }
 
   /// Returns the value with the TTL from the `ttl` field of `owner`, or unchanged if there is no
@@ -190,7 +196,8 @@ final class JsonRequests {
     return new Key(bytes(object, "key"), bytes(object, "sort"));
   }
 
-  private static Bytes bytes(JsonNode object, String name) {
+  /// Returns the field `name` or `nameBase64`, or no bytes if both are absent.
+  static Bytes bytes(JsonNode object, String name) {
     String coded = name + "Base64";
     if (object.has(name) && object.has(coded)) {
       throw ApiException.invalid(Text.format("specify only one of '%s' and '%s'", name, coded));

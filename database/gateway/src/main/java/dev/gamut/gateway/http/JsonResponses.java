@@ -8,14 +8,15 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import dev.gamut.backup.item.ItemJsonFormat;
+import dev.gamut.base.Bytes;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.WriteFailure;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.grpc.GrpcErrors;
-import dev.gamut.model.FailureReason;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import java.io.ByteArrayOutputStream;
+import java.util.Base64;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -117,7 +118,7 @@ final class JsonResponses {
   }
 
   static ResponseHeaders headers(ApiError error) {
-    return ResponseHeaders.builder(HttpStatus.valueOf(error.code().http()))
+    return ResponseHeaders.builder(HttpStatus.valueOf(error.httpStatus()))
         .contentType(MediaType.JSON)
         .add(StandardHeaders.of(error.code()))
         .build();
@@ -130,14 +131,25 @@ final class JsonResponses {
   /// Writes the fields of an error, for an error response or for one item of a batch.
   static void write(JsonGenerator json, ApiError error) {
     json.writeStringProperty("outcome", error.code().outcome());
-    json.writeStringProperty("code", error.code().label());
+    json.writeStringProperty("code", error.label());
     json.writeStringProperty("reason", error.reason());
     json.writeStringProperty("advice", error.advice());
-    if (error.failure() instanceof WriteFailure(FailureReason cause, String table, Key key)) {
-      json.writeStringProperty("cause", cause.label());
+    if (error.cause() != null) {
+      json.writeStringProperty("cause", error.cause());
+    }
+    if (error.failure() instanceof WriteFailure(_, String table, Key key) && table != null) {
+      json.writeStringProperty("table", table);
       if (key != null) {
-        json.writeStringProperty("table", table);
         write(json, key);
+      }
+    }
+    if (error.duplicate() instanceof ApiError.Duplicate(String index, Key existing)) {
+      json.writeStringProperty("index", index);
+      if (existing != null) {
+        write(json, "existingKey", existing.partitionKey());
+        if (!existing.sortKey().isEmpty()) {
+          write(json, "existingSort", existing.sortKey());
+        }
       }
     }
     if (error.item() >= 0) {
@@ -153,6 +165,17 @@ final class JsonResponses {
       } else {
         json.writeStringProperty("currentVersion", current.token());
       }
+    }
+  }
+
+  /// Writes bytes as the field `name` if they are valid UTF-8, and otherwise as `nameBase64`.
+  private static void write(JsonGenerator json, String name, Bytes bytes) {
+    String text = ItemJsonFormat.utf8(bytes);
+    if (text != null) {
+      json.writeStringProperty(name, text);
+    } else {
+      json.writeStringProperty(
+          name + "Base64", Base64.getEncoder().encodeToString(bytes.toByteArray()));
     }
   }
 

@@ -6,16 +6,18 @@ import dev.gamut.client.core.WriteTerms;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ApiException;
 import dev.gamut.gateway.GatewayCallRules;
+import dev.gamut.gateway.TransactionRanges;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
 import dev.gamut.model.Filter;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limits;
+import dev.gamut.wire.RangeRead;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /// Parses the JSON transactions of the HTTP API and of `gamut transaction`. Each item has a value
-/// to put, a change, `"delete": true`, or only a condition:
+/// to put, a change, `"delete": true`, or only a condition, or it is a range ([RangeJson]):
 ///
 ///     {"items": [
 ///       {"table": "stock", "key": "tv", "change": {"steps": [{"add": "count", "amount": -1}]}},
@@ -44,13 +46,20 @@ public final class TransactionJson {
   /// Parses a transaction. Throws an [ApiException] if it is invalid, which identifies the invalid
   /// item.
   public static Call.Transact read(byte[] json, long timeoutNanos) {
+    return read(json, new TransactionRanges(_ -> null), timeoutNanos);
+  }
+
+  static Call.Transact read(byte[] json, TransactionRanges ranges, long timeoutNanos) {
+    int itemsMax = Limits.TRANSACTION_KEY_COUNT_MAX + RangeRead.COUNT_MAX;
     JsonNode body =
-        JsonRequests.object(
-            json, Limits.TRANSACTION_KEY_COUNT_MAX, "document", "change", "ifFields");
+        JsonRequests.object(json, itemsMax, "document", "change", "ifFields", "where", "ifOnly");
     JsonRequests.allow(body, List.of("items"));
     WriteTerms terms = WriteTerms.within(timeoutNanos);
     return GatewayCallRules.transaction(
-        JsonRequests.list(body, "items"), item -> part(item, terms), terms);
+        JsonRequests.list(body, "items"),
+        item -> RangeJson.isRange(item, FIELDS) ? RangeJson.part(item, ranges) : part(item, terms),
+        ranges,
+        terms);
   }
 
   /// Parses the `change` field of a transaction's item. Errors from [ChangeJson] refer to "the

@@ -22,6 +22,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Reply;
 import dev.gamut.gateway.ApiException;
+import dev.gamut.gateway.TransactionRanges;
 import dev.gamut.model.Member;
 import dev.gamut.model.Value;
 import dev.gamut.wire.NodeStatus;
@@ -108,7 +109,9 @@ final class GrpcConversionsTest {
 
   private static String refusal(TransactRequest.Part... items) {
     TransactRequest request = TransactRequest.newBuilder().addAllItems(List.of(items)).build();
-    return assertThrows(ApiException.class, () -> GrpcConversions.transact(request, 1))
+    return assertThrows(
+            ApiException.class,
+            () -> GrpcConversions.transact(request, new TransactionRanges(_ -> null), 1))
         .error()
         .reason();
   }
