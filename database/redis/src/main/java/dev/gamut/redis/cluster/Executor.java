@@ -226,7 +226,7 @@ final class Executor {
     MemoryReserve.Claim claim = owner.reserve.newClaim();
     RedisExecutionEngine.Group group =
         new RedisExecutionEngine.Group(
-            current,
+            host.catalog().withGlobalIndexes(current),
             controls,
             taken.stream().map(Queued::task).toList(),
             maintains,

@@ -30,6 +30,7 @@ import dev.gamut.model.Value;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.command.ForeignWatch;
 import dev.gamut.redis.data.Absence;
+import dev.gamut.redis.data.IndexViolations;
 import dev.gamut.redis.data.ItemWrite;
 import dev.gamut.redis.data.RedisInternalKeys;
 import dev.gamut.redis.data.RedisItemSource;
@@ -124,6 +125,11 @@ final class ExecutorTableAccess {
 
   long origin() {
     return table.partitions().getFirst().origin();
+  }
+
+  /// See [IndexViolations#ofStaging].
+  @Nullable String stagingFault(List<ItemWrite> writes) {
+    return IndexViolations.ofStaging(host.catalog(), table, writes);
   }
 
   boolean isDiskFull() {
@@ -472,6 +478,10 @@ final class ExecutorTableAccess {
       lastCommit = version.dot().sequence();
       cache.committed(writes, version);
       return new Commit.Applied();
+    }
+    String violation = IndexViolations.reason(reply);
+    if (violation != null) {
+      return new Commit.Rejected(violation, false);
     }
     return switch (reply) {
       case Reply.Written(Outcome.Rejected _, _) -> new Commit.Conflict();

@@ -88,6 +88,10 @@ final class StagedRedisCommit {
         return outcome;
       }
     }
+    String fault = access.stagingFault(set.writes());
+    if (fault != null) {
+      return new ExecutorTableAccess.Commit.Rejected(fault, false);
+    }
     return commit(set, watches, List.of(), set.with(replies).writes(), stampMillis, valueSizeMax);
   }
 

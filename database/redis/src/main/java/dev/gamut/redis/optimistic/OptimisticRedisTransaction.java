@@ -20,6 +20,7 @@ import dev.gamut.redis.command.ForeignWatch;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.RedisCommandContext;
 import dev.gamut.redis.data.Absence;
+import dev.gamut.redis.data.IndexViolations;
 import dev.gamut.redis.data.ItemWrite;
 import dev.gamut.redis.data.RedisItemSource;
 import dev.gamut.redis.data.RedisKeyState;
@@ -375,6 +376,8 @@ public final class OptimisticRedisTransaction {
               "UNKNOWN some keys were written, and the outcome for the others is unknown"));
     } else if (isConflict(failed)) {
       again();
+    } else if (IndexViolations.reason(failed) != null) {
+      refuse(tables.errorOf(failed));
     } else if (first.isDivisible()
         && first.names().size() > Limits.TRANSACTION_KEY_COUNT_MAX
         && !isTooLarge
