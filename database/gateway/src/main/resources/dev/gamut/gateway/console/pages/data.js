@@ -1,5 +1,4 @@
 import { html, useEffect, useRef, useState } from "../vendor/preact.js";
-import { ask } from "../api.js";
 import { isSame, keyOf, keyText, linkTo, page } from "../items.js";
 import { Failure, State } from "../parts.js";
 import { length, plural, valueText, writtenAt } from "../text.js";
@@ -12,14 +11,13 @@ const PAGE = 100;
 const LITERAL = /^(-?\d+(\.\d+)?([eE][+-]?\d+)?|true|false)$/;
 
 /** The items of a table, a page at a time, found by their keys or by an index. */
-export function Data({ table, chosen }) {
+export function Data({ table, indexes, chosen }) {
   const [typed, setTyped] = useState("");
   const [by, setBy] = useState("");
   const [options, setOptions] = useState({ where: "", sortFrom: "", sortTo: "", descending: false });
   const [search, setSearch] = useState({});
   const [found, setFound] = useState({ items: [], token: null, isDone: false });
   const [error, setError] = useState(null);
-  const indexes = useIndexes(table.name);
 
   const asking = useRef(null);
   const load = async (wanted, before) => {
@@ -78,14 +76,6 @@ function Options({ options, hasSortKeys, onChange }) {
     ${hasSortKeys && text("sortFrom", "First sort key", "first sort key")}
     ${hasSortKeys && text("sortTo", "End of the sort keys, exclusive", "before sort key")}
     <label><input type="checkbox" checked=${options.descending} onChange=${(event) => onChange({ descending: event.target.checked })} /> Descending</label></div></details>`;
-}
-
-function useIndexes(table) {
-  const [indexes, setIndexes] = useState([]);
-  useEffect(() => {
-    ask(`/v1/tables/${encodeURIComponent(table)}/indexes`).then((found) => setIndexes(found.indexes), () => setIndexes([]));
-  }, [table]);
-  return indexes;
 }
 
 /** The key column is only as wide as its longest key, which leaves the rest to the values. */

@@ -5,6 +5,7 @@ import { count, length, millis, plural, sentence } from "../text.js";
 import { keyIn } from "../items.js";
 import { sitesOf, writable } from "../reach.js";
 import { Data } from "./data.js";
+import { Indexes, useIndexes } from "./indexes.js";
 import { Item } from "./item.js";
 import { stepsOf } from "./overview.js";
 import { sizeOf } from "./tables.js";
@@ -25,6 +26,7 @@ const PROMISES = {
 export function TablePage({ cluster, route }) {
   const table = cluster.tables.find((each) => each.name === route.path[1]);
   const chosen = keyIn(route.query);
+  const indexes = useIndexes(table?.name);
   if (!table) return html`<${TableNotFound} name=${route.path[1]} />`;
   const trouble = table.troubles?.[0];
   const isDrawn = table.partitionList && table.partitionList.length <= DRAWN_MAX;
@@ -35,8 +37,9 @@ export function TablePage({ cluster, route }) {
     <div class="sheet two">
       ${cluster.tables.length > 1 && cluster.tables.length <= PICKED_MAX && html`<nav class="pick full" aria-label="Other tables">${cluster.tables.map((each) =>
         html`<a key=${each.name} href=${"#/tables/" + encodeURIComponent(each.name)} aria-current=${each === table ? "page" : undefined}>${each.name}</a>`)}</nav>`}
-      <${Data} table=${table} chosen=${chosen} />
+      <${Data} table=${table} indexes=${indexes} chosen=${chosen} />
       <${Item} key=${JSON.stringify(chosen)} table=${table} chosen=${chosen} />
+      <${Indexes} table=${table} indexes=${indexes} />
       <${Partitions} table=${table} />
     </div>`;
 }
