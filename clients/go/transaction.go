@@ -380,7 +380,7 @@ func (tx *Tx) commit(ctx context.Context) error {
 	if s := tx.failedSlot(err); s != nil {
 		identify(err, s.Table, s.key())
 	} else {
-		identify(err, "", Key{})
+		identify(err, tx.tableOfFailedRange(err), Key{})
 		tx.blameInvalidItem(err)
 	}
 	return err
@@ -407,6 +407,17 @@ func (tx *Tx) failedSlot(err error) *slot {
 		return tx.slots[*failure.Item]
 	}
 	return nil
+}
+
+// tableOfFailedRange returns the table of the range that the error of a commit identifies, if any.
+func (tx *Tx) tableOfFailedRange(err error) string {
+	var failure *Error
+	if errors.As(err, &failure) && failure.Item != nil {
+		if i := *failure.Item - len(tx.slots); 0 <= i && i < len(tx.ranges) {
+			return tx.ranges[i].Table
+		}
+	}
+	return ""
 }
 
 // post sends the keys, which include all reads, and then the ranges.
