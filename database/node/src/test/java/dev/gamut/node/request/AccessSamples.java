@@ -174,18 +174,7 @@ final class AccessSamples {
         new Sample(
             new CatalogChange.AlterTable("carts", TableAlteration.parse(Map.of("replicas", 1))),
             Need.ADMINISTER));
-    all.add(
-        new Sample(
-            new CatalogChange.CreateIndex("carts", new IndexSpec("x", List.of("x"))),
-            Need.ADMINISTER));
-    all.add(new Sample(new CatalogChange.DropIndex("carts", "x"), Need.ADMINISTER));
-    all.add(
-        new Sample(
-            new CatalogChange.CreateSynchronousIndex("carts", IndexSpec.global("x", "x"), true),
-            Need.ADMINISTER));
-    all.add(
-        new Sample(
-            new CatalogChange.SetIndexState(CARTS, SynchronousIndex.State.READY), Need.NODE));
+    addOfIndexes(all);
     all.add(new Sample(new Operation.ChooseLeader(PARTITION, NODE), Need.ADMINISTER));
     all.add(new Sample(new CatalogChange.PreSplitTable(CARTS, null), Need.READ));
     all.add(new Sample(new CatalogChange.PreSplitTable(CARTS, List.of()), Need.WRITE));
@@ -228,6 +217,21 @@ final class AccessSamples {
     all.add(new Sample(new Operation.GetStatus(), Need.USER));
     all.add(new Sample(new CatalogChange.GrantClient(1), Need.USER));
     return all;
+  }
+
+  private static void addOfIndexes(List<Sample> all) {
+    all.add(
+        new Sample(
+            new CatalogChange.CreateIndex("carts", new IndexSpec("x", List.of("x"))),
+            Need.ADMINISTER));
+    all.add(new Sample(new CatalogChange.DropIndex("carts", "x"), Need.ADMINISTER));
+    all.add(
+        new Sample(
+            new CatalogChange.CreateSynchronousIndex("carts", IndexSpec.global("x", "x"), true),
+            Need.ADMINISTER));
+    all.add(
+        new Sample(
+            new CatalogChange.SetIndexState(CARTS, SynchronousIndex.State.READY), Need.NODE));
   }
 
   private static void addOfMembers(List<Sample> all) {
