@@ -129,7 +129,7 @@ def writes_before_ranges(g):
     g.call("drop_table", table=table)
 
 
-@scenario(1, HTTP_CLIENTS)
+@scenario(1, CLIENTS)
 def only_relevant_writes_are_rejected(g):
     """The model rejects a read exactly if the write changes its results."""
     table = create(g, "relevant")

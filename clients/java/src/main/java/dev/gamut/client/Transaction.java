@@ -286,10 +286,10 @@ public final class Transaction {
     ValidatedRange range = result.range();
     Set<Key> returned = new HashSet<>(range.results());
     requireCapacity(range, returned);
-    requireUnaffected(table, range, returned);
     for (Reply.Row row : result.rows()) {
       recordRead(table, row.key(), row.item().siblings(), request.returnsValues());
     }
+    requireUnaffected(table, range, returned);
     // An item that was read earlier and is missing from the results has changed, or lies beyond
     // their limit. Reading it again distinguishes these cases.
     fetch(
@@ -340,8 +340,7 @@ public final class Transaction {
   /// that.
   private void requireUnaffected(Table table, ValidatedRange range, Set<Key> returned) {
     for (Key key : keysIn(range, (unused, item) -> item.write != null)) {
-      if (returned.contains(key)
-          || get(table, key).filter(value -> range.matches(key, value)).isPresent()) {
+      if (returned.contains(key) || insertsInto(table, range, key)) {
         throw new GamutException.BadRequestException(
             Text.format(
                 "not applied: the transaction's earlier write of '%s' affects %s, which cannot"
@@ -349,6 +348,15 @@ public final class Transaction {
                 key, range.describe()));
       }
     }
+  }
+
+  /// Returns whether the buffered write of a key would add it to the results of a range.
+  private boolean insertsInto(Table table, ValidatedRange range, Key key) {
+    Value value = range.isBeyondLimit(key) ? null : get(table, key).orElse(null);
+    return value != null
+        && range.matches(key, value)
+        && !range.isBeyondLimit(
+            value, last -> Objects.requireNonNull(read(table, last, touch(table, last))).value());
   }
 
   void put(Table table, Key key, Value value, Condition condition) {

@@ -8,6 +8,7 @@ import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Limits;
+import dev.gamut.model.PartitionBy;
 import dev.gamut.model.SynchronousIndex;
 import dev.gamut.wire.RangeRead;
 import dev.gamut.wire.Selection;
@@ -49,6 +50,7 @@ record TransactionRangeRead(RangeRead.Span span, PagedRead read, PagedRead.Sourc
             read.table().name(),
             new RangeRead(span, selection.filter(), selection.isDescending(), limit, List.of()),
             index(),
+            isInKeyOrder(),
             rows.stream().map(Reply.Row::key).toList());
     if (rows.size() > COUNT_MAX) {
       throw new GamutException.LimitException(
@@ -58,6 +60,12 @@ record TransactionRangeRead(RangeRead.Span span, PagedRead read, PagedRead.Sourc
               range.describe(), COUNT_MAX));
     }
     return new Result(rows, range);
+  }
+
+  private boolean isInKeyOrder() {
+    return span instanceof RangeRead.Keys keys
+        && (keys.partitionKey() != null
+            || read.table().known().spec().partitionBy() == PartitionBy.RANGE);
   }
 
   /// The cached catalog can be stale, so the latest one confirms a rejection, and is consulted for

@@ -1,11 +1,13 @@
 package dev.gamut.client;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.RangePart;
 import dev.gamut.model.Filter;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
+import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Value;
 import dev.gamut.wire.RangeRead;
 import java.util.List;
@@ -16,8 +18,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param read the range, without the positions of its items
 /// @param index the definition of the queried index; null for a scan
+/// @param isInKeyOrder whether this is a scan whose results are known to be ordered by key
 /// @param results the keys that the read returned, in its order
-record ValidatedRange(String table, RangeRead read, @Nullable IndexSpec index, List<Key> results) {
+record ValidatedRange(
+    String table,
+    RangeRead read,
+    @Nullable IndexSpec index,
+    boolean isInKeyOrder,
+    List<Key> results) {
   /// Returns whether an item with this key can match. For a query, that is true of every key.
   boolean admits(Key key) {
     return !(read.span() instanceof RangeRead.Keys keys) || keys.contains(key);
@@ -29,9 +37,14 @@ record ValidatedRange(String table, RangeRead read, @Nullable IndexSpec index, L
     if (!admits(key) || (filter != null && !filter.matches(value))) {
       return false;
     }
-    return !(read.span() instanceof RangeRead.Entries(IndexRange entries))
-        || index == null
-        || index.entriesOf(value).stream().anyMatch(entries::contains);
+    return index == null || !entriesOf(value).isEmpty();
+  }
+
+  /// Returns the index entries of a document that lie in the range of a query.
+  private List<Bytes> entriesOf(Value value) {
+    return index != null && read.span() instanceof RangeRead.Entries(IndexRange entries)
+        ? index.entriesOf(value).stream().filter(entries::contains).toList()
+        : List.of();
   }
 
   /// Returns whether the read stopped at its limit.
@@ -39,27 +52,40 @@ record ValidatedRange(String table, RangeRead read, @Nullable IndexSpec index, L
     return read.limit() > 0 && results.size() >= read.limit();
   }
 
-  /// Returns whether a key is known to follow the last result of a read that reached its limit.
+  /// Returns whether a key is known to follow the last result of a scan that reached its limit.
   boolean isBeyondLimit(Key key) {
-    if (!isTruncated() || !isWithinPartitionKey()) {
+    return isTruncated()
+        && isInKeyOrder
+        && follows(
+            key.encodedKey(PartitionBy.RANGE), results.getLast().encodedKey(PartitionBy.RANGE));
+  }
+
+  /// Returns whether a document is known to follow the last result of a query that reached its
+  /// limit. Equal entries are not ordered.
+  ///
+  /// @param values returns the value of a result
+  boolean isBeyondLimit(Value value, Function<Key, Value> values) {
+    if (!isTruncated() || index == null) {
       return false;
     }
-    int order = key.sortKey().compareTo(results.getLast().sortKey());
-    return read.isDescending() ? order < 0 : order > 0;
+    List<Bytes> last = entriesOf(values.apply(results.getLast()));
+    return !last.isEmpty()
+        && entriesOf(value).stream()
+            .allMatch(entry -> last.stream().allMatch(other -> follows(entry, other)));
+  }
+
+  private boolean follows(Bytes one, Bytes other) {
+    return read.isDescending() ? one.compareTo(other) < 0 : one.compareTo(other) > 0;
   }
 
   /// Returns whether an item is known to be a phantom: the read would have returned it, but did
-  /// not. Only scans are checked, and limited ones only if their order is that of the sort keys.
+  /// not. Only scans are checked, and limited ones only if they are in key order.
   boolean hasMissed(Key key, Value value) {
     return read.span() instanceof RangeRead.Keys
-        && (!isTruncated() || isWithinPartitionKey())
+        && (!isTruncated() || isInKeyOrder)
         && !isBeyondLimit(key)
         && matches(key, value)
         && !results.contains(key);
-  }
-
-  private boolean isWithinPartitionKey() {
-    return read.span() instanceof RangeRead.Keys keys && keys.partitionKey() != null;
   }
 
   /// Returns the part of the commit that validates this range.

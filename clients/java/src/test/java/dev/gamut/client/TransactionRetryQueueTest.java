@@ -77,7 +77,7 @@ final class TransactionRetryQueueTest {
     return new TransactionFootprint(
         Set.of(key),
         List.of(new Call.Put(table, key, Value.text(""), new Condition.Always(), 1)),
-        List.of(new ValidatedRange("t", first, null, List.of(Key.of("a", "5")))));
+        List.of(new ValidatedRange("t", first, null, true, List.of(Key.of("a", "5")))));
   }
 
   @Test

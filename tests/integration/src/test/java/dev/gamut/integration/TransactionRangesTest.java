@@ -318,6 +318,14 @@ final class TransactionRangesTest {
     assertAffected(gamut, stays, in -> in.put(night(6), new Stay(0, 0)), late);
     assertAffected(gamut, stays, in -> in.delete(night(6)), late);
     assertAffected(gamut, stays, in -> in.change(night(1), Change.add("last", 4)), late);
+    Consumer<TransactionTable<Stay>> first = in -> assertEquals(1, in.scan(ROOM).limit(1).count());
+    assertAffected(gamut, stays, in -> in.put(night(0), new Stay(0, 0)), first);
+    assertUnaffected(gamut, stays, in -> in.put(night(3), new Stay(3, 3)), first);
+    table.createIndex("by-last", "last");
+    Consumer<TransactionTable<Stay>> latest =
+        in -> assertEquals(1, in.query("by-last").descending().limit(1).count());
+    assertAffected(gamut, stays, in -> in.put("new", new Stay(7, 7)), latest);
+    assertUnaffected(gamut, stays, in -> in.put("new", new Stay(5, 5)), latest);
     assertUnaffected(gamut, stays, in -> in.put("other", new Stay(7, 7)), late);
     assertUnaffected(gamut, stays, in -> in.put(night(2), new Stay(2, 2)), late);
     assertUnaffected(gamut, stays, in -> in.delete(night(2)), late);

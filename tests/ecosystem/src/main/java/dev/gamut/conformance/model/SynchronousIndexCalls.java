@@ -31,9 +31,13 @@ record SynchronousIndexCalls(Request call, Table table) {
       throw Responses.unsupported();
     }
     boolean waits = !call.has("wait") || call.is("wait");
+    String[] fields = call.texts("fields").toArray(String[]::new);
     try {
       call.either(() -> done(() -> open(waits ? Request.PATIENCE : Duration.ZERO)))
-          .or(waits, () -> done(this::open))
+          .or(waits && call.is("unique"), () -> done(() -> table.openUniqueIndex(name(), fields)))
+          .or(
+              waits && !call.is("unique"),
+              () -> done(() -> table.openSynchronousIndex(name(), fields)))
           .run();
     } catch (GamutException.BadRequestException e) {
       if (!String.valueOf(e.getMessage()).contains("is not ready, because")) {
@@ -42,15 +46,6 @@ record SynchronousIndexCalls(Request call, Table table) {
       if (waits) {
         throw conflicts(e.toString());
       }
-    }
-  }
-
-  private void open() {
-    String[] fields = call.texts("fields").toArray(String[]::new);
-    if (call.is("unique")) {
-      table.openUniqueIndex(name(), fields);
-    } else {
-      table.openSynchronousIndex(name(), fields);
     }
   }
 
