@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -80,6 +81,46 @@ final class TransactionCommandTest {
         ExitCode.REFUSED,
         "\"cause\":\"missing\",\"table\":\"stock\",\"key\":\"b\",\"sort\":\"c\"}",
         node.pipe(items, "transaction", "-", "--output", "json"));
+  }
+
+  @Test
+  void aRangeIsCheckedOrDeleted() {
+    node.run("table", "create", "rooms", "--replicas", "1");
+    String book =
+        """
+        {"items": [{"table": "rooms", "within": "7", "ifOnly": []},
+                   {"table": "rooms", "key": "7", "sort": "monday", "text": "ann"}]}
+        """;
+    assertEquals(0, node.pipe(book, "transaction", "-").exit());
+    assertRefused(
+        ExitCode.REFUSED, "The range has other items", node.pipe(book, "transaction", "-"));
+    String clear = "{\"items\": [{\"table\": \"rooms\", \"within\": \"7\", \"delete\": true}]}";
+    assertEquals(0, node.pipe(clear, "transaction", "-").exit());
+    assertEquals(0, node.pipe(book, "transaction", "-").exit());
+    String unknown = "{\"items\": [{\"table\": \"rooms\", \"index\": \"none\", \"ifOnly\": []}]}";
+    assertRefused(ExitCode.USAGE, "none", node.pipe(unknown, "transaction", "-"));
+  }
+
+  @Test
+  void everyWriteReportsADuplicateValue() {
+    node.run("table", "create", "users", "--replicas", "1");
+    assertEquals(
+        0, node.run("index", "create", "users", "by-n", "--field", "n", "--unique").exit());
+    node.run("put", "users", "ann", "{\"n\":1}");
+    node.run("put", "users", "bob", "{\"n\":0}");
+    String items =
+        "{\"items\": [{\"table\": \"users\", \"key\": \"cy\", \"document\": {\"n\": 1}}]}";
+    for (Run run :
+        List.of(
+            node.run("put", "users", "cy", "{\"n\":1}", "--output", "json"),
+            node.run("update", "users", "bob", "--add", "n=1", "--output", "json"),
+            node.pipe(items, "transaction", "-", "--output", "json"))) {
+      assertRefused(ExitCode.REFUSED, "\"cause\":\"duplicate\"", run);
+      assertRefused(ExitCode.REFUSED, "\"index\":\"by-n\",\"existingKey\":\"ann\"", run);
+    }
+    String tooLong = "{\"n\":\"" + "x".repeat(2_000) + "\"}";
+    assertRefused(
+        ExitCode.USAGE, "too large for the index", node.run("put", "users", "cy", tooLong));
   }
 
   @Test
