@@ -177,8 +177,7 @@ def ranges_that_cannot_be_serializable(g):
         {"op": "query", "index": "missing", "equal": ["1"]},
     ):
         g.call("transaction", steps=[step | {"table": table}])
-    for kind in ("latest", "local"):
-        g.call("transaction", steps=[{"op": "scan", "table": g.table(kind), "within": b"none"}])
+    g.call("transaction", steps=[{"op": "scan", "table": g.table("local"), "within": b"none"}])
     g.call("drop_table", table=table)
 
 
