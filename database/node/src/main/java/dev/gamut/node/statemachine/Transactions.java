@@ -267,14 +267,7 @@ public final class Transactions {
         }
         done.result(new Result.Missing());
       }
-      case TransactionRequest.Resolve(TransactionId attempt) -> {
-        CommitRecord record = decided.get(attempt);
-        done.result(
-            new Result.Written(
-                record == null
-                    ? Outcome.Aborted.COLLISION
-                    : new Outcome.Applied(record.version())));
-      }
+      case TransactionRequest.Resolve(TransactionId attempt) -> done.result(resolve(attempt));
       case TransactionRequest.DefineIndexes definitions -> {
         indexes.define(definitions, batch);
         done.result(new Result.Missing());
@@ -282,6 +275,12 @@ public final class Transactions {
       case TransactionRequest.Submitted _, TransactionRequest.AwaitTurn _ ->
           throw Invariant.unreachable("no entry of a log: " + request);
     }
+  }
+
+  private Result resolve(TransactionId attempt) {
+    CommitRecord record = decided.get(attempt);
+    return new Result.Written(
+        record == null ? Outcome.Aborted.COLLISION : new Outcome.Applied(record.version()));
   }
 
   /// Returns the encoded keys of the items that applying a request will probably read.
