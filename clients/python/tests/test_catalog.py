@@ -49,7 +49,7 @@ def test_exist_ok_accepts_only_the_same_index(gamut_db: Client) -> None:
     table = gamut_db.create_table("t", partitions=1)
     for _ in range(2):
         table.create_index("i", ["a", "b.c"], exist_ok=True)
-    with pytest.raises(RejectedError, match="other fields"):
+    with pytest.raises(RejectedError, match="another definition"):
         table.create_index("i", "a", exist_ok=True)
     assert table.indexes() == [Index("i", ("a", "b.c"), "local")]
     table.drop_index("i")

@@ -61,6 +61,7 @@ def rare_options(g):
             version = g.call("put", **item, value=g.value(), complete=True)
             options = {condition: version if condition == "if_version" else True}
             g.call("transaction", steps=[write | item | options])
+    g.call("delete", **item, if_version=g.call("put", **item, value=g.value(), complete=True))
     feed = {"table": item["table"], "start": "start", "partition": 2}
     g.call("read_changes", **feed, wait_ms=0)
     g.call("follow_changes", **feed, count=1)
