@@ -51,6 +51,11 @@ final class BackgroundFlush {
     return underWay == null ? null : underWay.find(key);
   }
 
+  /// See [WriteBuffer#addChangesIn].
+  boolean addChangesIn(Bytes from, @Nullable Bytes to, List<Batch.Change> into) {
+    return underWay == null || underWay.addChangesIn(from, to, into);
+  }
+
   List<Batch.Change> changes() {
     return underWay == null ? List.of() : underWay.changes();
   }

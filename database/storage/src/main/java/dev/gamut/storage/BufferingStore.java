@@ -5,6 +5,9 @@ import static dev.gamut.base.Invariant.require;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
+import dev.gamut.client.Page;
+import dev.gamut.io.Caller;
+import dev.gamut.model.Condition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -22,9 +25,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A crash loses buffered and in-flight changes, like the unflushed ones of the underlying store.
 /// Batches are passed on complete and in order, so that store still contains a prefix of the
-/// writes. A read of a key checks the buffer first. For a scan or a view, a small buffer is written
-/// through immediately. A larger one is overlaid on the underlying store's results, as are changes
-/// that are in flight or blocked by a stall. Frequently read values are also cached here.
+/// writes. A read of a key checks the buffer first, and so does a scan of a narrow range. For any
+/// other scan or a view, a small buffer is written through immediately. A larger one is overlaid on
+/// the underlying store's results, as are changes that are in flight or blocked by a stall.
+/// Frequently read values are also cached here.
 ///
 /// Every write passes through here, so this store also holds the prefetched values ([Prefetcher]).
 public final class BufferingStore implements Store {
@@ -308,6 +312,60 @@ public final class BufferingStore implements Store {
 
   @Override
   public void scan(Range range, Caller caller, Consumer<Page> answer) {
+    List<Batch.Change> changes = new ArrayList<>(0);
+    if (stopped
+        || !backgroundFlush.addChangesIn(range.from(), range.to(), changes)
+        || !buffer.addChangesIn(range.from(), range.to(), changes)) {
+      scanWide(range, caller, answer);
+    } else if (changes.isEmpty()) {
+      store.scan(range, caller, answer);
+    } else {
+      scanNarrow(range, changes, caller, answer);
+    }
+  }
+
+  /// Overlays the buffered changes of a range on the latest state of the underlying store, which
+  /// saves writing the buffer or opening a view.
+  private void scanNarrow(
+      Range range, List<Batch.Change> changes, Caller caller, Consumer<Page> answer) {
+    long readSequence = sequence;
+    OverlaidView view = new OverlaidView(new LatestState(store), range.from(), range.to());
+    view.lay(changes);
+    view.scan(
+        range,
+        caller,
+        page -> {
+          // A delayed page could combine the overlay with a part of a later write.
+          if (readSequence == sequence) {
+            answer.accept(page);
+          } else {
+            scanWide(range, caller, answer);
+          }
+        });
+  }
+
+  /// Presents a store as a view that is valid only until the store is next written.
+  private record LatestState(Store store) implements View {
+    @Override
+    public void scan(Range range, Consumer<Page> answer) {
+      store.scan(range, answer);
+    }
+
+    @Override
+    public void scan(Range range, Caller caller, Consumer<Page> answer) {
+      store.scan(range, caller, answer);
+    }
+
+    @Override
+    public void getAll(List<Bytes> keys, int bytesMax, Consumer<Page> answer) {
+      throw new UnsupportedOperationException("the latest state is only scanned");
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  private void scanWide(Range range, Caller caller, Consumer<Page> answer) {
     if (isStoreUpToDate()) {
       store.scan(range, caller, answer);
       return;

@@ -12,10 +12,19 @@ import org.jspecify.annotations.Nullable;
 /// copied by every young-generation collection, and each lookup would touch five objects.
 ///
 /// `bytes` contains the changes consecutively, and `index` maps each key to its offset. A change
-/// overwrites the key's previous one in place if it fits.
+/// overwrites the key's previous one in place if it fits. The entries whose keys start alike are
+/// also chained, so that a narrow range is found without sorting the buffer.
 final class WriteBuffer {
-  /// An entry's header: key length, value capacity and value length. The key and the value follow.
-  private static final int HEADER_SIZE = 12;
+  /// An entry's header: key length, value capacity, value length, and the previous entry in its
+  /// chain. The key and the value follow.
+  private static final int HEADER_SIZE = 16;
+
+  /// The length of the key prefix that selects a chain. The items of one partition key in a hash
+  /// table have this many bytes in common.
+  private static final int PREFIX_SIZE = 14;
+
+  private static final int CHAIN_BITS = 12;
+  private static final Limit CHAIN_LENGTH_MAX = new Limit("store.buffer-chain-length", 256, 1, 4);
 
   private static final int DELETED = -1;
   private static final int SUPERSEDED = -2;
@@ -27,9 +36,18 @@ final class WriteBuffer {
   private final KeyOffsetHashTable index = new KeyOffsetHashTable(HEADER_SIZE);
   private long sizeBytes;
 
+  /// For each chain, the offset of its last entry plus 1; 0 if it is empty.
+  private final int[] chains = new int[1 << CHAIN_BITS];
+
+  private boolean hasChains;
+
   /// Removes all changes, and retains the allocated memory.
   void clear() {
     index.clear();
+    if (hasChains) {
+      Arrays.fill(chains, 0);
+      hasChains = false;
+    }
     end = 0;
     sizeBytes = 0;
   }
@@ -88,6 +106,34 @@ final class WriteBuffer {
     return changes;
   }
 
+  /// Adds the changes in a range, as slices of this buffer. Returns false if finding them would
+  /// take too long, because the range is wide or many keys start like it.
+  boolean addChangesIn(Bytes from, @Nullable Bytes to, List<Batch.Change> into) {
+    if (to == null || from.length() < PREFIX_SIZE || !to.startsWith(from.slice(0, PREFIX_SIZE))) {
+      return false;
+    }
+    int count = 0;
+    for (int place = chains[chainOf(from)] - 1; place >= 0; place = get(place + 12) - 1) {
+      if (CHAIN_LENGTH_MAX.isExceededBy(++count)) {
+        return false;
+      }
+      Bytes key = Bytes.wrap(bytes, place + HEADER_SIZE, get(place));
+      if (get(place + 8) != SUPERSEDED && key.compareTo(from) >= 0 && key.compareTo(to) < 0) {
+        into.add(new Batch.Change(key, valueAt(place), null));
+      }
+    }
+    return true;
+  }
+
+  private static int chainOf(Bytes key) {
+    int hash = 0;
+    for (int at = 0; at < PREFIX_SIZE - Integer.BYTES; at += Integer.BYTES) {
+      hash = (hash + KeyOffsetHashTable.get(key.array(), key.offset() + at)) * 0x9e3779b9;
+    }
+    hash += KeyOffsetHashTable.get(key.array(), key.offset() + PREFIX_SIZE - Integer.BYTES);
+    return (hash * 0x9e3779b9) >>> (Integer.SIZE - CHAIN_BITS);
+  }
+
   private int get(int at) {
     return KeyOffsetHashTable.get(bytes, at);
   }
@@ -113,6 +159,12 @@ final class WriteBuffer {
     }
     KeyOffsetHashTable.set(bytes, place, key.length());
     KeyOffsetHashTable.set(bytes, place + 4, room);
+    if (key.length() >= PREFIX_SIZE) {
+      int chain = chainOf(key);
+      KeyOffsetHashTable.set(bytes, place + 12, chains[chain]);
+      chains[chain] = place + 1;
+      hasChains = true;
+    }
     key.copyTo(bytes, place + HEADER_SIZE);
     setValue(place, value);
     sizeBytes += key.length() + room;

@@ -12,6 +12,8 @@ import dev.gamut.storage.Store.Batch;
 import dev.gamut.storage.Store.Range;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -172,6 +174,44 @@ final class BufferingStoreTest {
     store.flush();
     loop.runPosted();
     assertEquals(second, store.flushedSequence());
+  }
+
+  @Test
+  void aNarrowScanSeesBufferedChangesWithoutWritingThem() {
+    Subject subject = new Subject(loop, 100_000);
+    BufferingStore store = subject.open();
+    RandomSource entropy = RandomSource.seeded(3);
+    NavigableMap<Bytes, Bytes> expected = new TreeMap<>();
+    for (int i = 0; i < 2_000; i++) {
+      String prefix = "a long prefix" + entropy.below(4);
+      Bytes key = bytes(prefix + entropy.below(9));
+      if (entropy.chance(0.3)) {
+        expected.remove(key);
+        store.write(new Batch().delete(key));
+      } else {
+        Bytes value = bytes("x".repeat(entropy.below(6)) + i);
+        expected.put(key, value);
+        store.write(new Batch().put(key, value));
+      }
+      if (entropy.chance(0.02)) {
+        store.flushBuffer();
+      }
+      Range range =
+          new Range(bytes(prefix + 2), bytes(prefix + 7), 1 + entropy.below(6), 1000, i % 2 == 0);
+      long unflushed = subject.behind().unflushedCount();
+      List<Store.Page> pages = new ArrayList<>();
+      store.scan(range, pages::add);
+      assertEquals(unflushed, subject.behind().unflushedCount());
+      loop.runUntil(() -> !pages.isEmpty());
+      NavigableMap<Bytes, Bytes> inside = expected.subMap(range.from(), true, range.to(), false);
+      assertEquals(
+          (range.isDescending() ? inside.descendingMap() : inside)
+              .entrySet().stream()
+                  .limit(range.countMax())
+                  .map(each -> new Store.Entry(each.getKey(), each.getValue()))
+                  .toList(),
+          pages.getFirst().entries());
+    }
   }
 
   @Test
