@@ -218,6 +218,9 @@ final class SinkTest {
       add("k" + (i + 1), seat(i));
       add("k" + i, seat(i + 1));
     }
+    // The first record of a key must not overtake the later records of another.
+    IntStream.rangeClosed(11, 13).forEach(i -> add("early", seat(i)));
+    add("late", seat(12));
     put("moves", "json", "none");
     assertEquals(seat(10), table.get("k9").text().orElseThrow());
     assertEquals(seat(1), table.get("k2").text().orElseThrow());
