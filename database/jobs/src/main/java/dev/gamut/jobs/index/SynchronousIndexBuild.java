@@ -61,6 +61,10 @@ public final class SynchronousIndexBuild {
   private static final int PAGE_SIZE = 256 << 10;
   private static final long RECHECK_NANOS = 500_000_000;
 
+  /// The timeout of a transaction. Its sequential waves need many round trips between distant sites,
+  /// and a retry after a timeout starts over.
+  private static final long TRANSACTION_NANOS = 25_000_000_000L;
+
   private final JobLease lease;
   private final Table table;
   private final Table rows;
@@ -164,7 +168,7 @@ public final class SynchronousIndexBuild {
     parts.add(new RangePart(table.name(), step, false).part());
     submit(
         table,
-        new Call.Transact(parts, WriteTerms.within(JobLease.TIMEOUT_NANOS)),
+        new Call.Transact(parts, WriteTerms.within(TRANSACTION_NANOS)),
         reply -> {
           boolean isDivisible =
               keys.size() > 1
@@ -196,7 +200,7 @@ public final class SynchronousIndexBuild {
         table,
         rows,
         progress.checked(),
-        () -> JobLease.TIMEOUT_NANOS,
+        () -> TRANSACTION_NANOS,
         failure -> retry(failure, () -> check(scanFromCheckpoint())));
   }
 
