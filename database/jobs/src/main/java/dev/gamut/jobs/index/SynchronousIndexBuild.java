@@ -61,8 +61,8 @@ public final class SynchronousIndexBuild {
   private static final int PAGE_SIZE = 256 << 10;
   private static final long RECHECK_NANOS = 500_000_000;
 
-  /// The timeout of a transaction. Its sequential waves need many round trips between distant sites,
-  /// and a retry after a timeout starts over.
+  /// The timeout of a transaction. Its sequential waves need many round trips between distant
+  /// sites, and a retry after a timeout starts over.
   private static final long TRANSACTION_NANOS = 25_000_000_000L;
 
   private final JobLease lease;

@@ -91,6 +91,9 @@ public final class ConstraintLoadGenerator {
           schedule.repeat(
               () -> table.unlessPaused(worker::runChain), plan.pauseNanos(), draws.split()));
     }
+    RaceGenerator races = new RaceGenerator(table, draws.split());
+    tasks.add(
+        schedule.repeat(() -> table.unlessPaused(races::run), plan.pauseNanos(), draws.split()));
     tasks.add(schedule.repeat(administrator::step, plan.durationNanos() / 30, draws.split()));
     ContractRandomChoices own = draws.split();
     tasks.add(schedule.repeat(() -> administrator.describeAll(own), 5 * SECOND, draws.split()));

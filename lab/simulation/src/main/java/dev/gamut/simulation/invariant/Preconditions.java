@@ -46,6 +46,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - `commit`: every participant is prepared when a coordinator commits.
 /// - `finish`: the coordinator has logged the same decision when a participant releases its locks.
+/// - `range`: no prepared or applied put matches a range that another transaction has locked.
 /// - `forget`: every participant has finished when a commit record, or its dropped table, is
 ///   deleted.
 /// - `deduplication`: no earlier entry of the partition has applied a write's operation ID.
@@ -161,6 +162,7 @@ public final class Preconditions {
     }
     if (step.tookEffect()) {
       cutovers.written(step);
+      transactions.checkUnlocked(step, writesOf(operation));
       // Only the conclusion of an attempt with votes is deduplicated.
       if (!(operation instanceof Operation.OfTransaction(TransactionRequest.Prepare prepare)
           && prepare.voting() != null)) {
@@ -190,7 +192,7 @@ public final class Preconditions {
     };
   }
 
-  private static List<Operation.Write> writesOf(List<TransactionRequest.Step> steps) {
+  static List<Operation.Write> writesOf(List<TransactionRequest.Step> steps) {
     return steps.stream().map(TransactionRequest.Step::write).filter(Objects::nonNull).toList();
   }
 

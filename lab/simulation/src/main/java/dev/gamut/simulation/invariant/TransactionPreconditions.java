@@ -8,6 +8,8 @@ import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.node.statemachine.Conclusion;
 import dev.gamut.node.statemachine.TransactionLocks;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.RangeLock;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.TransactionId;
@@ -17,12 +19,14 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /// Checks each step of two-phase commit against the logs of all partitions:
 ///
 /// - a coordinator commits only while every participant is prepared;
 /// - a participant finishes only after the coordinator has decided, and with that decision;
+/// - no put of another transaction that matches a locked range is prepared or applied;
 /// - a participant releases only a transaction that is not committed;
 /// - a coordinator forgets a commit, or is forgotten with its dropped table, only after every
 ///   participant has finished.
@@ -39,6 +43,9 @@ final class TransactionPreconditions {
 
   /// The coordinator of each transaction that is currently prepared at a participant.
   private final Map<Branch, PartitionId> prepared = new LinkedHashMap<>();
+
+  /// The latest request with which each transaction was prepared at a participant.
+  private final Map<Branch, TransactionRequest.Prepare> requests = new HashMap<>();
 
   /// The prepares that only one attempt has seen.
   private final Map<Branch, Long> soleAttempts = new LinkedHashMap<>();
@@ -89,6 +96,8 @@ final class TransactionPreconditions {
               branch.id());
         }
         if (step.tookEffect()) {
+          checkNoPuts(step, prepare.ranges());
+          requests.put(branch, prepare);
           prepared.put(branch, prepare.home());
           soleAttempts.put(branch, prepare.attempt());
         }
@@ -114,6 +123,41 @@ final class TransactionPreconditions {
           TransactionRequest.DefineIndexes _,
           TransactionRequest.AwaitTurn _ -> {}
     }
+  }
+
+  /// Checks writes that an entry applies or prepares. Its own locks must not have been recorded.
+  void checkUnlocked(CommittedCommand step, List<Operation.Write> writes) {
+    for (TransactionRequest.Prepare other : preparedIn(step.partition())) {
+      Invariant.check(
+          !putsInto(other.ranges(), writes),
+          "range precondition: %s writes to a locked range",
+          step);
+    }
+  }
+
+  private void checkNoPuts(CommittedCommand step, List<RangeLock> ranges) {
+    for (TransactionRequest.Prepare other : preparedIn(step.partition())) {
+      Invariant.check(
+          !putsInto(ranges, Preconditions.writesOf(other.steps())),
+          "range precondition: %s locks a range with a prepared write",
+          step);
+    }
+  }
+
+  private List<TransactionRequest.Prepare> preparedIn(PartitionId partition) {
+    return prepared.keySet().stream()
+        .filter(branch -> branch.partition().equals(partition))
+        .map(branch -> Objects.requireNonNull(requests.get(branch)))
+        .toList();
+  }
+
+  private static boolean putsInto(List<RangeLock> ranges, List<Operation.Write> writes) {
+    return writes.stream()
+        .anyMatch(
+            write ->
+                write instanceof Operation.Put put
+                    && ranges.stream()
+                        .anyMatch(range -> range.matches(put.encodedKey(), put.value())));
   }
 
   /// A rejected write also commits its attempt if it removes an expired item, which its result does
