@@ -1,5 +1,6 @@
 package dev.gamut.gateway.http;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,15 +9,21 @@ import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.server.ServiceConfig;
 import com.linecorp.armeria.server.grpc.GrpcService;
 import dev.gamut.base.Text;
+import dev.gamut.base.Version;
 import dev.gamut.client.ClientOptions;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.http.RealGateway.Sent;
+import dev.gamut.model.Key;
+import dev.gamut.model.Outcome;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.Right;
 import dev.gamut.model.User;
+import dev.gamut.model.internal.DuplicateValue;
 import dev.gamut.server.config.TlsConfig;
+import dev.gamut.server.jobs.TableJobLauncher;
 import dev.gamut.testing.TestCertificates;
 import dev.gamut.wire.CatalogChange;
 import java.io.IOException;
@@ -48,6 +55,7 @@ final class OpenApiTest {
 
   @TempDir private static Path folder;
   private static RealGateway gateway;
+  private static TableJobLauncher jobs;
   private static JsonNode page;
   private static SchemaCheck schemas;
 
@@ -58,6 +66,7 @@ final class OpenApiTest {
     gateway =
         RealGateway.start(folder.resolve("data"), tls)
             .encrypted(authority.none().resolve("ca.crt"));
+    jobs = TableJobLauncher.start(gateway.node());
     addUsers(authority.administrator());
     page = json(send(new Sent("get", "/openapi.json", Map.of(), "")));
     schemas = new SchemaCheck(page);
@@ -65,6 +74,7 @@ final class OpenApiTest {
 
   @AfterAll
   static void stop() throws IOException {
+    jobs.close();
     gateway.close();
   }
 
@@ -147,19 +157,28 @@ final class OpenApiTest {
     for (Refusal code : Refusal.values()) {
       real.put(code.label(), code.outcome() + ": " + code.advice());
     }
+    ApiError duplicate = duplicate();
+    real.put(duplicate.label(), duplicate.code().outcome() + ": " + duplicate.advice());
     assertEquals(real, described);
     for (Described operation : operations()) {
       for (Map.Entry<String, JsonNode> response : operation.body().get("responses").properties()) {
         for (JsonNode example :
             schemas.resolved(response.getValue()).at("/content/application~1json/examples")) {
           String code = example.at("/value/code").stringValue();
-          assertEquals(
-              response.getKey(),
-              "" + Refusal.valueOf(code.toUpperCase(Locale.ROOT)).http(),
-              operation.path());
+          int status =
+              code.equals(duplicate.label())
+                  ? duplicate.httpStatus()
+                  : Refusal.valueOf(code.toUpperCase(Locale.ROOT)).http();
+          assertEquals(response.getKey(), "" + status, operation.path());
         }
       }
     }
+  }
+
+  private static ApiError duplicate() {
+    String reason = new DuplicateValue("by-email", Key.of("alice")).reason();
+    return requireNonNull(
+        ApiError.of(new Reply.Written(new Outcome.Impossible(Version.NONE, reason), null)));
   }
 
   private static JsonNode json(HttpResponse<String> answer) {
@@ -267,6 +286,8 @@ final class OpenApiTest {
         get /v1/tables
         get /v1/tables/{table}
         get /v1/tables/{table}/indexes
+        get /v1/tables/{table}/indexes/{index}
+        get /v1/tables/{table}/indexes/{index}/duplicates
         post /ofrep/v1/evaluate/flags
         post /ofrep/v1/evaluate/flags/{flag}
         post /v1/clients
@@ -330,6 +351,23 @@ final class OpenApiTest {
             .orElseThrow();
     assertDescribed(operation, answer);
     return answer;
+  }
+
+  /// Only the empty report of an index that is ready needs no privilege.
+  @Test
+  void duplicatesRequireTheReadPrivilege() throws Exception {
+    String table = "/v1/tables/twins";
+    Map<String, String> json = Map.of("content-type", "application/json");
+    send(new Sent("post", "/v1/tables", json, "{\"name\":\"twins\",\"partitions\":1}"));
+    send(new Sent("put", table + "/items/a", json, "{\"n\":1}"));
+    send(new Sent("put", table + "/items/b", json, "{\"n\":1}"));
+    String index = "{\"name\":\"by-n\",\"fields\":[\"n\"],\"unique\":true}";
+    String route = "/v1/tables/{table}/indexes";
+    assertEquals(
+        409, described(route, new Sent("post", table + "/indexes", json, index)).statusCode());
+    Sent list = new Sent("get", table + "/indexes/by-n/duplicates", Map.of(), "");
+    assertEquals(200, described(route + "/{index}/duplicates", list).statusCode());
+    assertEquals(403, described(route + "/{index}/duplicates", as("guest", list)).statusCode());
   }
 
   @Test
