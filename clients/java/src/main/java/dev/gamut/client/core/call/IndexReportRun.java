@@ -15,7 +15,6 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.call.ClientCore.CallContext;
 import dev.gamut.client.core.index.IndexBuildProgress;
-import dev.gamut.client.core.index.IndexConflictScan;
 import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.client.core.operation.ClientErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param documents the number of documents whose rows are written
 /// @param permille the completed share of the current phase
 /// @param position the page token of the table's scan, or while checking, the position of the
-///   [IndexConflictScan]; empty at the start of a phase
+///   `IndexConflictScan`; empty at the start of a phase
 public record IndexBuildProgress(boolean isChecking, long documents, int permille, Bytes position) {
   public static final IndexBuildProgress START = new IndexBuildProgress(false, 0, 0, Bytes.EMPTY);
 

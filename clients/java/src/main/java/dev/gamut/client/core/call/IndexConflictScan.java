@@ -1,4 +1,4 @@
-package dev.gamut.client.core.index;
+package dev.gamut.client.core.call;
 
 import static java.util.Objects.requireNonNull;
 
@@ -14,7 +14,6 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.WriteTerms;
-import dev.gamut.client.core.call.ScanPlan;
 import dev.gamut.model.IndexDuplicate;
 import dev.gamut.model.IndexValues;
 import dev.gamut.model.Item;
