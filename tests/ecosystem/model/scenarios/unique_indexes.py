@@ -61,6 +61,7 @@ def build_with_conflicts(g):
     plain, unique = ({"table": table, "index": name} for name in ("plain", "unique"))
     g.call("create_synchronous_index", **plain, fields=["email"], wait=False)
     g.call("await_index", **plain)
+    g.call("create_synchronous_index", **plain, fields=["email"], exist_ok=True)
     g.call("query", **plain, equal=['"ann"'])
     g.call("create_synchronous_index", **unique, fields=["email", "n"], unique=True)
     for key in KEYS[0], KEYS[2]:

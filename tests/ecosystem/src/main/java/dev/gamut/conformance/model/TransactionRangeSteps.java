@@ -33,7 +33,11 @@ record TransactionRangeSteps(Request step, Client client, TransactionTable<Value
   }
 
   private KeyRange range() {
-    return new RangeCalls(step, client).range();
+    KeyRange range = new RangeCalls(step, client).range();
+    // Without `all`, a delete covers the whole table only by an empty bound.
+    boolean isAccidental =
+        step.op().equals("delete_range") && range.equals(KeyRange.all()) && !step.is("all");
+    return isAccidental ? KeyRange.prefix("") : range;
   }
 
   private Object scan() {
