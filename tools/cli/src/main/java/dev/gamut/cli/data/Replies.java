@@ -21,6 +21,7 @@ import dev.gamut.model.Receipt;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.TimeToLive;
 import dev.gamut.model.Value;
+import dev.gamut.model.internal.DuplicateValue;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -106,9 +107,18 @@ public final class Replies {
         yield ExitCode.DONE;
       }
       case Outcome.Rejected(Version current) -> throw rejected(current);
-      case Outcome.Changed _, Outcome.Impossible _, Outcome.Aborted _, Outcome.Unknown _ ->
-          throw unexpected(reply);
+      case Outcome.Impossible(_, String why) -> throw impossible(why);
+      case Outcome.Changed _, Outcome.Aborted _, Outcome.Unknown _ -> throw unexpected(reply);
     };
+  }
+
+  /// Returns the error for a change that cannot be applied, or a write that violates an index.
+  static CommandException impossible(String why) {
+    String remedy =
+        DuplicateValue.parse(why) == null
+            ? ""
+            : "Use another value, or first change the document that has it.";
+    return CommandException.of(Refusal.ofFailedChange(why), "nothing was changed: " + why, remedy);
   }
 
   private static CommandException rejected(Version current) {

@@ -12,8 +12,6 @@ import dev.gamut.model.DocumentChange;
 import dev.gamut.model.Item;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Receipt;
-import dev.gamut.model.Refusal;
-import dev.gamut.model.internal.DuplicateValue;
 import dev.gamut.wire.ReturnedItem;
 import dev.gamut.wire.Returning;
 import java.math.BigDecimal;
@@ -39,11 +37,7 @@ final class WriteOutput {
   private static ExitCode printOrThrow(
       OutputOptions output, Call.SingleWrite write, Reply reply, String verb) {
     if (reply instanceof Reply.Written(Outcome.Impossible(_, String why), _)) {
-      String remedy =
-          DuplicateValue.parse(why) == null
-              ? ""
-              : "Use another value, or first change the document that has it.";
-      throw CommandException.of(Refusal.ofFailedChange(why), "nothing was changed: " + why, remedy);
+      throw Replies.impossible(why);
     }
     if (!(reply instanceof Reply.Written(Outcome.Changed sent, Receipt receipt))) {
       return Replies.written(output, reply, verb);

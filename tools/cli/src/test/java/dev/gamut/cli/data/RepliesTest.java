@@ -2,18 +2,23 @@ package dev.gamut.cli.data;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.item.ExportedItemFields;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Json;
+import dev.gamut.base.Version;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
+import dev.gamut.cli.OutputOptions;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Failure.Reason;
 import dev.gamut.client.core.Reply;
+import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Value;
+import dev.gamut.model.internal.DuplicateValue;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -58,5 +63,16 @@ final class RepliesTest {
         Replies.failed(new Failure(Failure.Reason.CLUSTER_REPLACED, "another cluster"));
     assertEquals(ExitCode.UNAVAILABLE, failure.exit());
     assertNull(failure.refusal());
+  }
+
+  /// The restore of a lost write prints its reply in this way.
+  @Test
+  void aDuplicateValueIsReportedAsAnError() {
+    String reason = new DuplicateValue("by-seat", Key.of("k0")).reason();
+    Reply reply = new Reply.Written(new Outcome.Impossible(Version.NONE, reason), null);
+    CommandException error =
+        assertThrows(
+            CommandException.class, () -> Replies.written(new OutputOptions(), reply, "restored"));
+    assertTrue(String.valueOf(error.getMessage()).endsWith(reason), error.getMessage());
   }
 }
