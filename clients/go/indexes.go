@@ -182,7 +182,9 @@ func (t *Table) IndexDuplicates(ctx context.Context, name string) iter.Seq2[Dupl
 
 func (t *Table) duplicatesPage(ctx context.Context, name, token string) (page []Duplicate, next string, _ error) {
 	target := withQuery(t.indexPath(name)+"/duplicates", "token", token)
-	received, err := t.client.cluster.send(ctx, &request{method: http.MethodGet, target: target})
+	// One duplicate takes many round trips.
+	r := &request{method: http.MethodGet, target: target, attemptTimeout: t.client.cluster.timeout()}
+	received, err := t.client.cluster.send(ctx, r)
 	if err != nil {
 		return nil, "", err
 	}

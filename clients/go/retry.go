@@ -38,8 +38,9 @@ const (
 	reloadPause = 250 * time.Millisecond
 	// callsMax limits the calls in progress, each of which occupies a connection. Further calls wait.
 	callsMax = 128
-	// A transaction aborts unless it is prepared within half of an attempt.
-	roundTripsPerAttempt = 5
+	// A commit with ranges or index rows prepares several times, all within one attempt.
+	roundTripsPerAttempt = 20
+	roundTripsPerGet     = 5
 	roundTripsPerCall    = 20
 )
 
@@ -101,6 +102,14 @@ type request struct {
 }
 
 func (r *request) isWrite() bool { return r.writeCount > 0 || r.hasEffect }
+
+// roundTripCount returns the number of round trips by which the attempt timeout grows.
+func (r *request) roundTripCount() int64 {
+	if r.method == http.MethodGet {
+		return roundTripsPerGet
+	}
+	return roundTripsPerAttempt
+}
 
 // roundTrips returns the time of count round trips between the most distant nodes.
 func (c *cluster) roundTrips(count int64) time.Duration {
@@ -223,7 +232,7 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 			return nil, failure.final(isLost)
 		}
 		if r.attemptTimeout == 0 {
-			limit = max(limit, c.attemptTimeout+c.roundTrips(roundTripsPerAttempt))
+			limit = max(limit, c.attemptTimeout+c.roundTrips(r.roundTripCount()))
 		}
 		budget, wait := min(limit, deadline.Sub(now), attemptMax), r.wait()
 		var age time.Duration

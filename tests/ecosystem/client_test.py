@@ -260,8 +260,11 @@ class SharedTest(unittest.TestCase):
     @each_client()
     def test_an_attempt_gets_more_time_if_the_nodes_are_distant(self):
         self.respond("/clients", (200, {"client": "1-1"}, ("Gamut-Round-Trip-Millis", "800")))
-        self.driver().ok("put", **ITEM, value=1)
-        self.assertGreater(int(self.calls("/items/")[0].headers["Gamut-Timeout-Millis"]), 4000)
+        d = self.driver(timeout_ms=None)
+        d.ok("put", **ITEM, value=1)
+        d.call("get", **ITEM)
+        budgets = [call.headers["Gamut-Timeout-Millis"] for call in self.calls("/items/")]
+        self.assertEqual(budgets, ["18000", "6000"])
 
     @each_client()
     def test_only_the_default_timeout_grows_with_the_distance(self):

@@ -126,9 +126,14 @@ export class Indexes {
     const found: Duplicate[] = [];
     let token: string | undefined;
     do {
-      const response = await this.get(
-        target(`${indexPath(this.table, name)}/duplicates`, { token }),
-      );
+      const response = await this.cluster.send({
+        method: "GET",
+        path: target(`${indexPath(this.table, name)}/duplicates`, { token }),
+        headers: {},
+        signal: this.signal,
+        // One duplicate takes many round trips.
+        attemptTimeoutMs: this.cluster.timeoutMs,
+      });
       const page = json<DuplicatesJson>(response, this.cluster.format);
       found.push(...page.duplicates.map((each) => ({ ...each, keys: each.keys.map(parseKey) })));
       token = page.token ?? undefined;

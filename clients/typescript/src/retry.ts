@@ -26,8 +26,9 @@ const SPREAD_RENEWED = 16_384;
 // Further writes wait for the next ID. This is half of what a partition keeps for one client.
 const SPREAD_MAX = 32_768;
 const POLL_MS = 5;
-// A transaction aborts unless it is prepared within half of an attempt.
-const ROUND_TRIPS_PER_ATTEMPT = 5;
+const ROUND_TRIPS_PER_GET = 5;
+// A commit with ranges or index rows prepares several times, all within one attempt.
+const ROUND_TRIPS_PER_ATTEMPT = 20;
 const ROUND_TRIPS_PER_CALL = 20;
 const NO_CLIENT_ID = "writes need a client ID, and no node granted one";
 // A pause between attempts notices within this time that the client was closed.
@@ -253,11 +254,12 @@ export class Cluster {
     const reloadPauses = this.pool.hasCredentials ? [...RELOAD_PAUSES_MS] : [];
     const untrusted = new Set<number>();
     const round = new Round(addresses.length);
+    const roundTrips = request.method === "GET" ? ROUND_TRIPS_PER_GET : ROUND_TRIPS_PER_ATTEMPT;
     for (;;) {
       checkSignal(request, isLost);
       if (!request.isRelease) this.checkOpen(isLost);
       const address = addresses[node] as Address;
-      const distance = request.attemptTimeoutMs ? 0 : ROUND_TRIPS_PER_ATTEMPT * this.roundTripMs;
+      const distance = request.attemptTimeoutMs ? 0 : roundTrips * this.roundTripMs;
       const budget = Math.min(limit + distance, deadline - now);
       const wait = Math.max(0, (request.waitUntil ?? 0) - now);
       prepare(request, budget, now - (effectiveAt ?? now));

@@ -68,7 +68,7 @@ def connect_async(*addresses: str, **options: Unpack[ConnectOptions]) -> "AsyncC
 
     Connections are opened on demand, so the first call reports an unreachable cluster.
 
-    The attempt timeout grows by five round trips between distant nodes, and doubles after each
+    The attempt timeout grows with the round trip between distant nodes, and doubles after each
     attempt that times out. With several addresses, a write first requests `/livez` unless the node
     has responded within five seconds.
     """

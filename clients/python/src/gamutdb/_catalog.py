@@ -272,6 +272,7 @@ def duplicates(
     query = ""
     while True:
         request = Request("GET", f"{_index_path(table, name)}/duplicates{query}")
+        request.attempt_timeout = cluster.timeout  # One duplicate takes many round trips.
         page = cluster.loads((yield from cluster.send(request)).body)
         for each in page["duplicates"]:
             keys = list(map(parse_key, each["keys"]))

@@ -39,8 +39,9 @@ _SPREAD_RENEWED = 16_384
 # Further writes wait for the next ID. This is half of what a partition keeps for one client.
 _SPREAD_MAX = 32_768
 _POLL_SECONDS = 0.005
-# A transaction aborts unless it is prepared within half of an attempt.
-_ROUND_TRIPS_PER_ATTEMPT = 5
+_ROUND_TRIPS_PER_GET = 5
+# A commit with ranges or index rows prepares several times, all within one attempt.
+_ROUND_TRIPS_PER_ATTEMPT = 20
 _ROUND_TRIPS_PER_CALL = 20
 _NO_CLIENT_ID = "writes need a client ID, and no node granted one"
 _UNTRANSFORMED = "Accept-Encoding: identity\r\nCache-Control: no-transform\r\n"
@@ -244,10 +245,11 @@ class Cluster:
         # The node of that attempt, if its connection broke. It may still accept the site token.
         origin: int | None = None
         outlasts_close = request.is_write or request.is_release
+        round_trips = _ROUND_TRIPS_PER_GET if request.method == "GET" else _ROUND_TRIPS_PER_ATTEMPT
         while True:
             if not request.is_release:
                 self.check_open(is_lost)
-            distance = 0 if request.attempt_timeout else _ROUND_TRIPS_PER_ATTEMPT * self._round_trip
+            distance = 0 if request.attempt_timeout else round_trips * self._round_trip
             budget = min(limit + distance, deadline - now)
             age = 0 if effective_at is None else max(1e-6, now - effective_at)
             may_be_frozen = self._nodes.may_be_frozen(node)

@@ -55,7 +55,7 @@ def connect(*addresses: str, **options: Unpack[ConnectOptions]) -> "Client":
 
     Connections are opened on demand, so the first call reports an unreachable cluster.
 
-    The attempt timeout grows by five round trips between distant nodes, and doubles after each
+    The attempt timeout grows with the round trip between distant nodes, and doubles after each
     attempt that times out. With several addresses, a write first requests `/livez` unless the node
     has responded within five seconds. The client remains usable after a `fork`, but held locks stay
     with the parent.
