@@ -42,6 +42,16 @@ final class RaceGenerator {
       case 1 -> insertBetweenResults();
       default -> rewriteExpired();
     }
+    createTwice();
+  }
+
+  /// Two puts create one key with different entries, so neither finds the other's rows at first.
+  private void createTwice() {
+    Write first = put(2, 0);
+    Write second = Write.of(first.key(), Action.PUT, put(2, 1).document());
+    concurrently(
+        Operation.writing(table.name(), Form.WRITE, List.of(first)),
+        Operation.writing(table.name(), Form.WRITE, List.of(second)));
   }
 
   /// Two transactions read different partition keys, and each inserts into the other's.

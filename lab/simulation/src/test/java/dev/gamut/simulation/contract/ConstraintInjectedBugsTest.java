@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import dev.gamut.base.Defect;
 import dev.gamut.simulation.world.SimulatedWorld;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -17,7 +16,6 @@ final class ConstraintInjectedBugsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "IGNORE_RANGE_LOCKS, no serial order",
     "TRUST_RANGE_READ, no serial order",
     "LOCK_THROUGH_FIRST_RESULT, no serial order",
     "IGNORE_OWN_DUPLICATES, a duplicate was accepted",
@@ -28,20 +26,15 @@ final class ConstraintInjectedBugsTest {
     assertDetected(bug, check, SEEDS, seed -> run(seed, false));
   }
 
-  /// Clients could observe this bug only if a participant finishes a transaction late.
-  @Test
-  void aRangeLockOverAPreparedWriteViolatesItsPrecondition() {
-    assertDetected(
-        Defect.LOCK_RANGE_OVER_PREPARED,
-        "locks a range with a prepared write",
-        SEEDS,
-        seed -> run(seed, true));
-  }
-
-  @Test
-  void rowsThatDifferFromTheDocumentsAreFoundInTheStores() {
-    assertDetected(
-        Defect.TRUST_PREDICTED_ROWS, "synchronous index: ", SEEDS, seed -> run(seed, true));
+  /// Clients observe these bugs in few runs, because other locks or later writes hide them.
+  @ParameterizedTest
+  @CsvSource({
+    "IGNORE_RANGE_LOCKS, writes to a locked range",
+    "LOCK_RANGE_OVER_PREPARED, locks a range with a prepared write",
+    "TRUST_PREDICTED_ROWS, synchronous index:"
+  })
+  void anInternalCheckDetectsTheBug(Defect bug, String check) {
+    assertDetected(bug, check, SEEDS, seed -> run(seed, true));
   }
 
   /// Skips seed 1, whose distant node leaves time for few operations.
