@@ -124,6 +124,8 @@ import org.jspecify.annotations.Nullable;
 ///     72  extended write          Returning u8 · Filter? · operation 2, 3, 29 or 58
 ///     73  selective scan          Selection · the fields of 4
 ///     74  selective query         Selection · the fields of 20
+///     75  create synchronous index  table text · IndexSpec · unique u8
+///     76  set index state         index table · SynchronousIndex.State u8
 ///
 /// Only nodes send 53, 59 and 60, and only the catalog leader proposes 38, 45 and 66. Catalog
 /// changes above 64 require cluster version 1.
