@@ -10,6 +10,7 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.RangeLock;
 import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.SortedRangeLocks;
 import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.wire.TransactionRequest.TransactionId;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ public final class TransactionLocks {
   private final TreeMap<Bytes, List<Lock>> keys = new TreeMap<>();
 
   /// The range locks of the transactions that have any.
-  private final Map<TransactionId, List<RangeLock>> ranges = new LinkedHashMap<>();
+  private final Map<TransactionId, SortedRangeLocks> ranges = new LinkedHashMap<>();
 
   /// The transactions that hold locks. One that has released its locks stays here until its writes
   /// are in the store, because readers must wait until then.
@@ -133,7 +134,7 @@ public final class TransactionLocks {
   /// Adds range locks to the key locks of a prepared transaction.
   void lockRanges(TransactionId holder, List<RangeLock> locked) {
     if (!locked.isEmpty()) {
-      ranges.put(holder, locked);
+      ranges.put(holder, new SortedRangeLocks(locked));
     }
   }
 
@@ -164,12 +165,9 @@ public final class TransactionLocks {
     if (Defect.IGNORE_RANGE_LOCKS.isPlanted()) {
       return;
     }
-    for (Map.Entry<TransactionId, List<RangeLock>> holder : ranges.entrySet()) {
-      for (RangeLock range : holder.getValue()) {
-        if (range.blocks(encodedKey, next)) {
-          into.add(holder.getKey());
-          break;
-        }
+    for (Map.Entry<TransactionId, SortedRangeLocks> holder : ranges.entrySet()) {
+      if (holder.getValue().blocks(encodedKey, next)) {
+        into.add(holder.getKey());
       }
     }
   }

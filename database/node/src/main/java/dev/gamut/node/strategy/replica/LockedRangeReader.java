@@ -3,6 +3,7 @@ package dev.gamut.node.strategy.replica;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
+import dev.gamut.io.Loop;
 import dev.gamut.model.Item;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
@@ -17,8 +18,11 @@ import dev.gamut.wire.RangeLock;
 import dev.gamut.wire.RangeRead;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.Selection;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +39,13 @@ public final class LockedRangeReader {
   private static final Limit PAGE_COUNT = new Limit("transaction.range-page", 256, 1, 4);
   private static final int FIRST_QUERY_COUNT = 16;
   private static final long EXAMINED_BYTES_MAX = 64 << 20;
+
+  /// The work after which the reads of a transaction continue in a later turn of the event loop. An
+  /// item counts as its size plus [#ITEM_BYTES].
+  private static final Limit TURN_BYTES =
+      new Limit("transaction.range-turn-bytes", 1 << 20, 1, 2_000);
+
+  private static final int ITEM_BYTES = 512;
   private static final int MATCH_BYTES_MAX = Limits.TRANSACTION_SIZE_MAX;
 
   private static final Outcome.Aborted TOO_MANY =
@@ -46,6 +57,7 @@ public final class LockedRangeReader {
               RangeRead.EXAMINED_MAX, EXAMINED_BYTES_MAX >> 20));
 
   private final Store store;
+  private final Loop loop;
   private final PartitionDescriptor descriptor;
   private final IndexReader indexes;
   private final ItemExpiry expiry;
@@ -57,6 +69,7 @@ public final class LockedRangeReader {
       LocalIndexes indexes,
       Supplier<Applier> appliers) {
     this.store = host.store();
+    this.loop = host.loop();
     this.descriptor = descriptor;
     this.appliers = appliers;
     this.expiry = ItemExpiry.atLogTime(host, () -> appliers.get().position().time());
@@ -65,19 +78,26 @@ public final class LockedRangeReader {
 
   /// Reads the ranges, and calls one of the callbacks.
   ///
+  /// @param isLocked returns whether the transaction still holds its locks; the reads stop
+  ///   otherwise
   /// @param found receives the encoded keys of each range's matches
   public void read(
-      List<RangeLock> ranges, Consumer<List<List<Bytes>>> found, Consumer<Outcome.Aborted> failed) {
-    Reads all = new Reads(appliers.get(), ranges.size() + 1, found, failed);
+      List<RangeLock> ranges,
+      BooleanSupplier isLocked,
+      Consumer<List<List<Bytes>>> found,
+      Consumer<Outcome.Aborted> failed) {
+    Reads all = new Reads(ranges.size() + 1, isLocked, found, failed);
     for (RangeLock range : ranges) {
-      new Read(all, range).start();
+      all.pages.add(new Read(all, range)::start);
     }
+    all.readPages();
     all.completed();
   }
 
   /// The reads for one transaction.
-  private static final class Reads {
-    final Applier applier;
+  private final class Reads {
+    final Applier applier = appliers.get();
+    final BooleanSupplier isLocked;
     final List<List<Bytes>> matches = new ArrayList<>();
     final Consumer<List<List<Bytes>>> found;
     final Consumer<Outcome.Aborted> failed;
@@ -85,15 +105,51 @@ public final class LockedRangeReader {
     long matchBytes;
     int pendingCount;
 
+    /// The reads of pages that have yet to start.
+    final Deque<Runnable> pages = new ArrayDeque<>();
+
+    long turnBytes;
+    boolean isReading;
+
     Reads(
-        Applier applier,
         int pendingCount,
+        BooleanSupplier isLocked,
         Consumer<List<List<Bytes>>> found,
         Consumer<Outcome.Aborted> failed) {
-      this.applier = applier;
+      this.isLocked = isLocked;
       this.pendingCount = pendingCount;
       this.found = found;
       this.failed = failed;
+    }
+
+    /// Starts the waiting reads. The store can respond immediately, so they are spread over turns.
+    void readPages() {
+      if (isReading) {
+        return;
+      }
+      isReading = true;
+      while (!pages.isEmpty() && turnBytes < TURN_BYTES.get()) {
+        Runnable page = pages.remove();
+        turnBytes += ITEM_BYTES;
+        if (fault != null || applier.isClosed()) {
+          completed();
+        } else {
+          page.run();
+        }
+      }
+      isReading = !pages.isEmpty();
+      if (isReading) {
+        loop.post(this::resume);
+      }
+    }
+
+    private void resume() {
+      if (!isLocked.getAsBoolean()) {
+        fault = Outcome.Aborted.COLLISION;
+      }
+      turnBytes = 0;
+      isReading = false;
+      readPages();
     }
 
     void completed() {
@@ -150,7 +206,7 @@ public final class LockedRangeReader {
                 examine(StoreKeys.encodedKeyOf(entry.key()), item);
               }
             }
-            examinedCount += page.entries().size();
+            count(page.entries().size());
             proceed(page.next(), this::scan);
           });
     }
@@ -177,14 +233,20 @@ public final class LockedRangeReader {
               }
               examine(each.encodedKey(), each.item());
             }
-            examinedCount += found.matches().examined();
+            count(found.matches().examined());
             proceed(next, position -> query(bounds, position, PAGE_COUNT.getInt()));
           });
+    }
+
+    private void count(long itemCount) {
+      examinedCount += itemCount;
+      all.turnBytes += itemCount * ITEM_BYTES;
     }
 
     private void examine(Bytes encodedKey, Item item) {
       Value value = item.single().value();
       examinedBytes += value.bytes().length();
+      all.turnBytes += value.bytes().length();
       if (matches.size() < MATCH_COUNT_MAX && range.matches(encodedKey, value)) {
         matches.add(encodedKey);
         all.matchBytes += encodedKey.length();
@@ -201,7 +263,8 @@ public final class LockedRangeReader {
       if (next == null || isDone || all.fault != null || all.applier.isClosed()) {
         all.completed();
       } else {
-        readFrom.accept(next);
+        all.pages.add(() -> readFrom.accept(next));
+        all.readPages();
       }
     }
   }

@@ -16,6 +16,7 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.RangeLock;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowRequestDetails.Wait;
+import dev.gamut.wire.SortedRangeLocks;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.KeyUse;
 import dev.gamut.wire.TransactionRequest.Step;
@@ -27,6 +28,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -313,11 +315,21 @@ public final class LockQueue {
 
   /// Returns whether a range among `some` blocks a write among `others`. Ranges follow the keys.
   private static boolean blocksRange(List<KeyUse> some, List<KeyUse> others) {
+    if (some.isEmpty()
+        || some.getLast().range() == null
+        || Defect.IGNORE_RANGE_LOCKS.isPlanted()
+        || Defect.LOCK_RANGE_OVER_PREPARED.isPlanted()) {
+      return false;
+    }
+    if (PAIRWISE_KEYS_MAX.isExceededBy(Math.min(some.size(), others.size()))) {
+      SortedRangeLocks ranges =
+          new SortedRangeLocks(some.stream().map(KeyUse::range).filter(Objects::nonNull).toList());
+      return others.stream()
+          .anyMatch(other -> other.isWritten() && ranges.blocks(other.encodedKey(), other.next()));
+    }
     for (int i = some.size() - 1; i >= 0; i--) {
       RangeLock range = some.get(i).range();
-      if (range == null
-          || Defect.IGNORE_RANGE_LOCKS.isPlanted()
-          || Defect.LOCK_RANGE_OVER_PREPARED.isPlanted()) {
+      if (range == null) {
         break;
       }
       for (KeyUse other : others) {

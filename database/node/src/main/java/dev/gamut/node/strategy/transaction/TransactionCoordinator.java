@@ -291,14 +291,18 @@ public final class TransactionCoordinator {
               if (vote == null) {
                 call.answer(isOfEarlierAttempt(result, prepare, id) ? ENDED : result, receipt);
               } else {
-                completeVote(call, vote, result, receipt);
+                completeVote(call, id, vote, result, receipt);
               }
             }));
   }
 
   /// Adds the items in the locked ranges to the vote of a successful prepare, and responds.
   private void completeVote(
-      NodeCall call, TransactionRequest.Voting request, Result result, @Nullable Receipt receipt) {
+      NodeCall call,
+      TransactionId id,
+      TransactionRequest.Voting request,
+      Result result,
+      @Nullable Receipt receipt) {
     boolean isReserved = queue.isReserved(request.ticket());
     if (!(result instanceof Result.Written(Outcome.Changed prepared))
         || (request.ranges().isEmpty() && !isReserved)) {
@@ -309,6 +313,7 @@ public final class TransactionCoordinator {
     requireNonNull(ranges)
         .read(
             request.ranges(),
+            () -> state.isPrepared(id),
             matches ->
                 call.answer(
                     new Vote(changes, matches, isReserved).toResult(prepared.version()), receipt),
