@@ -143,6 +143,7 @@ public enum Refusal {
               + "|the document is too large for the index '.*"
               + "|the transaction would have more than \\d+ keys"
               + "|the transaction would change more than \\d+ index entries.*"
+              + "|the transaction would lock more than \\d+ bytes.*"
               + "|a range read examines more than .*"
               + "|it has too many steps for a document of \\d+ bytes"
               + "|the transaction would (change documents of|replace) more than \\d+ bytes in one"

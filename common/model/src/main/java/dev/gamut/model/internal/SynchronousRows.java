@@ -34,6 +34,10 @@ public final class SynchronousRows {
   /// The maximum total size of the keys of one document's rows in one index.
   public static final int DOCUMENT_SIZE_MAX = 64 << 10;
 
+  /// The first of the rows that the build writes between its backfill and its search for
+  /// duplicates.
+  public static final Key FIRST_SEAL = Key.of(Bytes.wrap(new byte[] {0, 2, 0}));
+
   public static final Value VALUE = Value.bytes(Bytes.EMPTY);
 
   private SynchronousRows() {}

@@ -67,7 +67,9 @@ final class RangeStepValidator {
   private static @Nullable String fault(IndexRange query) {
     try {
       Bytes first = query.firstValue();
-      return first != null && first.isEmpty() ? "the range of a query is malformed" : null;
+      // Partition keys that start with a zero byte are reserved for the build.
+      boolean isValue = first == null || (!first.isEmpty() && first.get(0) != 0);
+      return isValue ? null : "the range of a query is malformed";
     } catch (IndexOutOfBoundsException | IllegalArgumentException _) {
       return "the range of a query is malformed";
     }

@@ -16,8 +16,8 @@ import dev.gamut.node.strategy.replica.LockedRangeReader;
 import dev.gamut.node.strategy.transaction.SynchronousIndexes.Index;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RangeLock;
+import dev.gamut.wire.RedisItems;
 import dev.gamut.wire.TransactionRequest.Step;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -32,9 +32,11 @@ import java.util.Set;
 /// attempt also locks the document. If it still has the entry, the write is a duplicate. Otherwise
 /// the transaction deletes the row.
 final class RowChecks {
-  /// The number of suspects for one entry that are added in one attempt. One normally suffices, but
-  /// an index can have many duplicates until it is ready.
-  private static final int NEW_SUSPECTS_MAX = 64;
+  /// The number of suspects that the first attempt can add. One live document suffices to reject a
+  /// write, so the limit rises only with the number of suspects that have turned out to be stale.
+  private static final int FIRST_SUSPECTS_MAX = 16;
+
+  private static final int SUSPECTS_GROWTH = 8;
 
   private final SynchronousIndexes indexes;
   private final List<Step> steps;
@@ -44,6 +46,11 @@ final class RowChecks {
 
   /// For each suspect that this attempt has checked, whether its document has the entry.
   private final Map<Row, Boolean> checked = new LinkedHashMap<>();
+
+  private int suspectCountMax;
+
+  /// The indexes whose builds are known to have started their search for duplicates.
+  private final Set<TableId> sealed = new HashSet<>();
 
   private record Row(TableId rows, Key key) {}
 
@@ -57,6 +64,7 @@ final class RowChecks {
   /// Adds the locks on the documents of the suspects to the first wave of a new attempt.
   void addTo(PrepareWave wave, Catalog catalog) {
     checked.clear();
+    suspectCountMax = Math.max(FIRST_SUSPECTS_MAX, SUSPECTS_GROWTH * suspects.size());
     suspects.forEach(
         (row, tableId) -> {
           Index index = indexes.find(row.rows());
@@ -81,6 +89,7 @@ final class RowChecks {
   void addRowsTo(PrepareWave wave, List<RowChange> changes, boolean isBackfill) {
     Set<Row> written = new HashSet<>();
     Map<Entry, Key> added = new HashMap<>();
+    Map<TableId, Boolean> exempt = new HashMap<>();
     for (RowChange change : changes) {
       Index index = indexes.find(change.rows());
       if (index == null) {
@@ -91,7 +100,10 @@ final class RowChecks {
       }
       written.add(new Row(change.rows(), change.row()));
       write(wave, index, change);
-      if (change.isAdded() && index.definition().isUnique() && !isBackfill) {
+      if (change.isAdded()
+          && index.definition().isUnique()
+          && !isBackfill
+          && !exempt.computeIfAbsent(change.rows(), _ -> tryToExempt(wave, index))) {
         Bytes entry = index.entryOf(change.row());
         Key other = added.putIfAbsent(new Entry(change.rows(), entry), change.row());
         if (other != null && !Defect.IGNORE_OWN_DUPLICATES.isPlanted()) {
@@ -107,6 +119,26 @@ final class RowChecks {
             write(wave, index, new RowChange(0, row.rows(), row.key(), false));
           }
         });
+  }
+
+  /// Returns whether the transaction may add duplicates to an index, as the backfill does. A large
+  /// Redis commit that was decided before the index existed can no longer be rejected. The lock on
+  /// the build's seal ensures that the build has yet to search for duplicates, and so finds these.
+  private boolean tryToExempt(PrepareWave wave, Index index) {
+    if (sealed.contains(index.rows().id()) || !RedisItems.advancesCommit(steps)) {
+      return false;
+    }
+    Bytes seal = SynchronousRows.FIRST_SEAL.encodedKey(PartitionBy.HASH);
+    wave.lock(
+        index.rows(),
+        RangeLock.of(seal, seal.successor()),
+        matches -> {
+          if (!matches.isEmpty()) {
+            sealed.add(index.rows().id());
+            wave.retry();
+          }
+        });
+    return true;
   }
 
   private static void write(PrepareWave wave, Index index, RowChange change) {
@@ -131,20 +163,20 @@ final class RowChecks {
         index.rows(),
         RangeLock.of(prefix, prefix.prefixEnd()),
         matches -> {
-          List<Row> unchecked = new ArrayList<>();
+          boolean hasUnchecked = false;
           for (Bytes encodedKey : matches) {
             Row row = new Row(change.rows(), Index.decodeRow(encodedKey));
             if (!written.contains(row) && checked.containsKey(row)) {
               wave.abort(duplicate(index, change, row.key()));
               return;
             }
-            if (!written.contains(row) && unchecked.size() < NEW_SUSPECTS_MAX) {
-              unchecked.add(row);
+            hasUnchecked |= !written.contains(row);
+            if (!written.contains(row) && suspects.size() < suspectCountMax) {
+              suspects.put(row, steps.get(change.step()).table());
             }
           }
-          unchecked.forEach(row -> suspects.put(row, steps.get(change.step()).table()));
-          if (!unchecked.isEmpty()) {
-            wave.retry();
+          if (hasUnchecked) {
+            wave.suspectDuplicate();
           } else if (matches.size() >= LockedRangeReader.MATCH_COUNT_MAX) {
             wave.abort(
                 Outcome.Aborted.unavailable(change.step(), "many documents have just expired"));

@@ -200,6 +200,7 @@ final class VotingCommit implements VotingAttempt.Listener {
     parts.forEach((partition, own) -> wave.at(partition).steps.addAll(own));
     ranges.addTo(wave, coordinator.host.catalog());
     rows.addTo(wave, coordinator.host.catalog());
+    wave.checkSize();
     PartitionId home = coordinator.partition();
     if (singleWrite() != null && coordinator.queue.isBusy(attempt.id, wave.at(home).uses())) {
       contended.add(home);
@@ -280,6 +281,7 @@ final class VotingCommit implements VotingAttempt.Listener {
     }
     ranges.addRowsTo(wave);
     rows.addRowsTo(wave, changes, documents.backfill != null);
+    wave.checkSize();
     if (!contended.isEmpty() && wave.participants.size() <= QUEUED_INDEX_PARTITIONS_MAX) {
       // The previous holder of the documents may not have released its rows yet. A conflict there
       // would cost this commit its turn.
