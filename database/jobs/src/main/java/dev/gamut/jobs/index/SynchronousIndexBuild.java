@@ -32,8 +32,10 @@ import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.SynchronousIndex.State;
 import dev.gamut.model.Table;
 import dev.gamut.model.Value;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.RangeRead;
+import dev.gamut.wire.RedisItems;
 import dev.gamut.wire.RequestIntent;
 import dev.gamut.wire.Selection;
 import java.util.ArrayList;
@@ -143,7 +145,7 @@ public final class SynchronousIndexBuild {
                 table, keys.getLast().encodedKey(table.spec().partitionBy()));
     Runnable then =
         next == null
-            ? () -> seal(documents)
+            ? () -> awaitRedisCommit(() -> seal(documents))
             : () -> save(new IndexBuildProgress(false, documents, permille, next), this::backfill);
     List<List<Key>> parts =
         keys.stream().gather(Gatherers.windowFixed(TRANSACTION_COUNT.getInt())).toList();
@@ -182,6 +184,26 @@ public final class SynchronousIndexBuild {
             commit(keys.subList(0, half), () -> commit(keys.subList(half, keys.size()), then));
           } else {
             retry(reply, () -> commit(keys, then));
+          }
+        });
+  }
+
+  /// Waits for a large Redis commit that may have been decided before the index existed. Its writes
+  /// cannot be rejected, so they may add duplicates until the index is sealed. The commit in a
+  /// table that is being restored continues only after the restore.
+  private void awaitRedisCommit(Runnable then) {
+    if (!index.isUnique() || table.partitions().size() > 1 || TableState.of(table).isStaged()) {
+      then.run();
+      return;
+    }
+    submit(
+        table,
+        new Call.Get(table.name(), RedisItems.PENDING, linearizable()),
+        reply -> {
+          if (reply instanceof Reply.Read read && read.item() == null) {
+            then.run();
+          } else {
+            retry(reply, () -> awaitRedisCommit(then));
           }
         });
   }

@@ -25,6 +25,7 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionToken;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.Table;
 import dev.gamut.model.Value;
 import dev.gamut.redis.RedisHost;
@@ -398,7 +399,7 @@ final class ExecutorTableAccess {
   private Commit commitParts(
       List<Call.Part> own, List<ForeignWatch> foreign, List<ItemWrite> writes) {
     if (foreign.isEmpty()) {
-      return outcome(await(new Call.Transact(own, terms(intent))), writes);
+      return ownOutcome(await(new Call.Transact(own, terms(intent))), writes);
     }
     List<Call.Part> parts = new ArrayList<>(own);
     foreign.forEach(watch -> parts.add(watch.toPart()));
@@ -427,6 +428,18 @@ final class ExecutorTableAccess {
     // The executor resigns only if its own table is the cause.
     requireFence();
     return new Commit.Conflict();
+  }
+
+  /// Rejects only this commit if a synchronous index is unavailable, but not the table itself.
+  private Commit ownOutcome(Reply reply, List<ItemWrite> writes) {
+    if (reply instanceof Reply.Failed(Failure failure)
+        && failure.reason() == Failure.Reason.UNAVAILABLE
+        && !writes.stream().allMatch(it -> RedisInternalKeys.isInternal(it.key()))
+        && !SynchronousIndex.tablesOf(host.catalog(), table).isEmpty()) {
+      requireFence();
+      return new Commit.Rejected(failure.message().replaceFirst("^not executed: ", ""), false);
+    }
+    return outcome(reply, writes);
   }
 
   private boolean isMissing(String name) {

@@ -130,6 +130,11 @@ final class StagedRedisCommit {
     if (isApplied(outcome) && !watches.isEmpty() && !foreign.awaitTransactions(set.writes())) {
       outcome = new ExecutorTableAccess.Commit.Conflict();
     }
+    // An index may have been created while the writes were staged.
+    String fault = access.stagingFault(staged);
+    if (isApplied(outcome) && fault != null) {
+      outcome = new ExecutorTableAccess.Commit.Rejected(fault, false);
+    }
     outcome = isApplied(outcome) ? decide(deciding, set.conditions(), watches, chunks) : outcome;
     try {
       if (isApplied(outcome)) {
