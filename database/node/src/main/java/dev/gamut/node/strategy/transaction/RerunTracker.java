@@ -5,6 +5,7 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Token;
+import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.wire.RangeRead;
 import dev.gamut.wire.TransactionRequest.Step;
 import java.util.LinkedHashMap;
@@ -22,6 +23,11 @@ final class RerunTracker {
   private static final int TICKET_COUNT_MAX = 1_024;
   private static final long MARGIN_NANOS = 100_000_000;
   private static final long RESERVATION_NANOS_MAX = 1_500_000_000;
+  private static final int RERUN_ROUND_TRIPS_MAX = 12;
+
+  /// The time per run from which the second conflict leads to a reservation. The client's timeout
+  /// allows only a few such runs.
+  private static final long SLOW_RUN_NANOS = 1_000_000_000;
 
   /// The time after which a transaction with a known ticket is assumed to be a new one.
   private static final long FORGET_NANOS = 10_000_000_000L;
@@ -45,13 +51,17 @@ final class RerunTracker {
 
   /// Returns for how long to reserve the keys of a transaction that has just conflicted, or 0. The
   /// time allows for a rerun that takes twice as long as the last one.
-  long reservationNanos(long ticket, long arrivedNanos) {
+  long reservationNanos(long ticket, long arrivedNanos, ReplicaHost host) {
     Conflicts earlier = recent(ticket, arrivedNanos);
-    if (earlier == null || earlier.count() + 1 < CONFLICTS_MIN.get()) {
+    if (earlier == null
+        || (earlier.count() + 1 < CONFLICTS_MIN.get()
+            && host.monotonicNanos() - earlier.reportedNanos() < SLOW_RUN_NANOS)) {
       return 0;
     }
     long rerunNanos = Math.max(0, arrivedNanos - earlier.reportedNanos());
-    return Math.min(RESERVATION_NANOS_MAX, 2 * rerunNanos + MARGIN_NANOS);
+    return Math.min(
+        host.withRoundTrips(RESERVATION_NANOS_MAX, RERUN_ROUND_TRIPS_MAX),
+        2 * rerunNanos + MARGIN_NANOS);
   }
 
   /// Records the response to a transaction.

@@ -87,8 +87,10 @@ final class RowChecks {
   ///
   /// @param isBackfill whether duplicates are permitted
   void addRowsTo(PrepareWave wave, List<RowChange> changes, boolean isBackfill) {
+    // A query is validated first, because its conflict takes precedence over a duplicate.
+    boolean hasQueries = !wave.participants.isEmpty();
     Set<Row> written = new HashSet<>();
-    Map<Entry, Key> added = new HashMap<>();
+    Map<Entry, RowChange> added = new HashMap<>();
     Map<TableId, Boolean> exempt = new HashMap<>();
     for (RowChange change : changes) {
       Index index = indexes.find(change.rows());
@@ -105,9 +107,9 @@ final class RowChecks {
           && !isBackfill
           && !exempt.computeIfAbsent(change.rows(), _ -> tryToExempt(wave, index))) {
         Bytes entry = index.entryOf(change.row());
-        Key other = added.putIfAbsent(new Entry(change.rows(), entry), change.row());
+        RowChange other = added.putIfAbsent(new Entry(change.rows(), entry), change);
         if (other != null && !Defect.IGNORE_OWN_DUPLICATES.isPlanted()) {
-          wave.abort(duplicate(index, change, other));
+          wave.abort(duplicate(index, change, other.row()));
         }
         requireUnique(wave, index, change, entry, written);
       }
@@ -117,6 +119,12 @@ final class RowChecks {
           Index index = indexes.find(row.rows());
           if (index != null && !hasEntry && written.add(row)) {
             write(wave, index, new RowChange(0, row.rows(), row.key(), false));
+          } else if (index != null && !written.contains(row) && !hasQueries) {
+            // The locked document proves the duplicate without another turn for the rows.
+            RowChange rival = added.get(new Entry(row.rows(), index.entryOf(row.key())));
+            if (rival != null) {
+              wave.abort(duplicate(index, rival, row.key()));
+            }
           }
         });
   }

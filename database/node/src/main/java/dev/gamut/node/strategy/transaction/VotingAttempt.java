@@ -80,6 +80,9 @@ final class VotingAttempt {
     void removed(PartitionId partition, Result.Refused reason);
 
     long untilNanos();
+
+    /// Returns the time at which the client stops waiting.
+    long deadlineNanos();
   }
 
   VotingAttempt(
@@ -171,7 +174,8 @@ final class VotingAttempt {
         operation,
         new TransactionRequest.Prepare(
             coordinator.partition(), id.request(), participant.steps, List.of(), 0, voting),
-        coordinator.host.withRoundTrips(PREPARE_NANOS, 6),
+        Math.clamp(
+            listener.deadlineNanos() - now(), 1, coordinator.host.withRoundTrips(PREPARE_NANOS, 6)),
         result -> {
           if (isEnded) {
             // The earlier request to release the locks may have overtaken the prepare.

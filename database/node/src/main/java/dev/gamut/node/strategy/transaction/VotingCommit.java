@@ -86,6 +86,7 @@ final class VotingCommit implements VotingAttempt.Listener {
   private @Nullable TransactionEntry conclusion;
   private Outcome.@Nullable Aborted pendingConflict;
   private boolean isLocating;
+  private boolean isLateRetry;
   private boolean isAnswered;
 
   VotingCommit(TransactionCoordinator coordinator, NodeCall call, List<Step> steps) {
@@ -146,6 +147,13 @@ final class VotingCommit implements VotingAttempt.Listener {
     fingerprints = located.fingerprints();
     if (located.isOutdated()) {
       outdated();
+      return;
+    }
+    if (ticket != 0 && coordinator.state.hasOutcome(operation())) {
+      // The log answers a late retry with the stored outcome. Another attempt would count as a
+      // rerun, and could end the reservation that the real rerun needs.
+      isLateRetry = true;
+      logRefusal(Outcome.Aborted.COLLISION);
       return;
     }
     int[] pendingCount = {1};
@@ -356,13 +364,18 @@ final class VotingCommit implements VotingAttempt.Listener {
 
   /// Reserves the ranges and keys of the last attempt for the transaction's ticket.
   private void reserve(long nanos, Runnable then) {
+    if (indexRows.participants.isEmpty()) {
+      // The attempt ended at the documents, but only a query's rows can hold back inserts.
+      ranges.addRowsTo(indexRows);
+    }
     PrepareWave wave = new PrepareWave();
     List<PartitionId> order = new ArrayList<>();
     for (PrepareWave each : List.of(documents, indexRows)) {
       wave.participants.putAll(each.participants);
       order.addAll(each.participants.keySet());
     }
-    attempt.awaitTurns(wave, order, nanos, then);
+    // The first partition's reservation starts while the others are still being requested.
+    attempt.awaitTurns(wave, order, coordinator.host.withRoundTrips(nanos, order.size()), then);
   }
 
   // The conclusion.
@@ -475,7 +488,9 @@ final class VotingCommit implements VotingAttempt.Listener {
     replaceAttempt();
     endReservations();
     long nanos =
-        why.isCollision() ? coordinator.voting.reruns.reservationNanos(ticket, startNanos) : 0;
+        why.isCollision()
+            ? coordinator.voting.reruns.reservationNanos(ticket, startNanos, coordinator.host)
+            : 0;
     if (nanos > 0 && coordinator.host.monotonicNanos() < untilNanos) {
       pendingConflict = why;
       reserve(nanos, () -> logRefusal(why));
@@ -543,6 +558,11 @@ final class VotingCommit implements VotingAttempt.Listener {
     return untilNanos;
   }
 
+  @Override
+  public long deadlineNanos() {
+    return call.deadlineNanos();
+  }
+
   /// Rejects the request because this replica has lost leadership, unless its conclusion has been
   /// submitted. The result of that entry then becomes the response.
   void abandon(Result.Refused reason) {
@@ -566,7 +586,7 @@ final class VotingCommit implements VotingAttempt.Listener {
     coordinator.voting.stop(attempt.id);
     coordinator.voting.unregister(this);
     endReservations();
-    if (ticket != 0) {
+    if (ticket != 0 && !isLateRetry) {
       boolean isConflict =
           result instanceof Result.Written(Outcome.Aborted why) && why.isCollision();
       coordinator.voting.reruns.answered(ticket, isConflict, coordinator.host.monotonicNanos());
