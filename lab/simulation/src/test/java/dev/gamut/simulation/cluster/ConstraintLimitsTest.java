@@ -5,6 +5,7 @@ import static dev.gamut.simulation.cluster.IndexedCluster.equalTo;
 import static dev.gamut.simulation.cluster.IndexedCluster.put;
 import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,7 +26,9 @@ import dev.gamut.jobs.lease.JobContext;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Filter;
 import dev.gamut.model.IndexRange;
+import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
+import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
@@ -36,6 +39,7 @@ import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.storage.journal.segment.JournalConfig;
+import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.RangeRead;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -183,6 +187,34 @@ final class ConstraintLimitsTest {
 
       IndexedCluster.assertFails(Failure.Reason.BAD_REQUEST, "malformed", reply);
     }
+  }
+
+  @Test
+  void aWriteCanChangeTheMaximumOfEntriesInEveryIndex() {
+    for (int i = 1; i < Limits.INDEX_COUNT_MAX; i++) {
+      IndexSpec index = IndexSpec.global("i" + i, "n");
+      Call create =
+          new Call.Change(new CatalogChange.CreateSynchronousIndex("t", index, true), 10 * SECOND);
+      assertInstanceOf(Reply.Changed.class, client.await(create));
+    }
+    build(true, "n");
+
+    for (int from : List.of(0, 1_000)) {
+      Call put = put("k".repeat(50), numbers(from, 1_000));
+      assertInstanceOf(Outcome.Applied.class, outcome(client.await(put)));
+    }
+  }
+
+  @Test
+  void theMaximumOfRangesIsRereadOverSeveralTurns() {
+    fill(1_000, n -> "k" + n);
+    Call.Part none = range(RangePart.spanOf(new ScanRange.All()), Filter.eq("n", -1), false);
+    List<Call.Part> parts = new ArrayList<>(Collections.nCopies(RangeRead.COUNT_MAX, none));
+    assertInstanceOf(Outcome.Applied.class, outcome(commit(parts)));
+
+    parts.set(
+        parts.size() - 1, range(RangePart.spanOf(new ScanRange.All()), Filter.eq("n", 7), false));
+    assertEquals(new Outcome.Aborted(parts.size() - 1, ""), outcome(commit(parts)));
   }
 
   @Test

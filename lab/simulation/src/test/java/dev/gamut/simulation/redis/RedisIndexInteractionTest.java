@@ -110,6 +110,19 @@ final class RedisIndexInteractionTest {
         });
   }
 
+  @Test
+  void anIndexedKeyCanBeDeletedFromAFullDisk() {
+    RedisScenario.run(
+        it -> {
+          RedisScenario.Gateway leader = withOwner(it);
+          createIndex(it);
+          it.world.runFor(10 * SECOND);
+          it.fillDisks();
+
+          assertEquals("1", leader.ask("del", "ann"));
+        });
+  }
+
   private static boolean hasMessageOf(Table table, Bytes frame) {
     try {
       for (ByteReader in = new ByteReader(frame); in.remaining() > 0; ) {
