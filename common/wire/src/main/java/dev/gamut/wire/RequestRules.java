@@ -260,7 +260,9 @@ public final class RequestRules {
                 Result.Reason.LEVEL_NOT_OFFERED,
                 Text.format(
                     "%s is not for this table: %s; it offers %s",
-                    Text.label(level), offer.how(), offered.toLowerCase(Locale.ROOT))));
+                    Text.label(level),
+                    offer.how() + transactionHint(level),
+                    offered.toLowerCase(Locale.ROOT))));
       }
     }
     return null;
@@ -309,10 +311,19 @@ public final class RequestRules {
                 Result.Reason.LEVEL_NOT_OFFERED,
                 "a query on a leaderless table reads one replica, so it supports only"
                     + " [eventual, session]; a scan also supports [bounded, regular, atomic],"
-                    + " unless the quorums are sloppy"));
+                    + " unless the quorums are sloppy"
+                    + transactionHint(level)));
       }
     }
     return null;
+  }
+
+  /// Returns text to add to the rejection of a consistency level. A linearizable read may be part
+  /// of a transaction, whose caller cannot choose another level.
+  private static String transactionHint(Level.Kind level) {
+    return level == Level.Kind.LINEARIZABLE
+        ? " (transactions require a consensus or single-leader table)"
+        : "";
   }
 
   private static boolean isServedByOneReplica(Level.Kind level) {
