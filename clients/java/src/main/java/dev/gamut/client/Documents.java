@@ -323,6 +323,18 @@ public final class Documents<T> {
     return table.scan(range, row -> item.apply(document(row)));
   }
 
+  /// Creates a unique index of the underlying table, unless an identical one exists, and waits
+  /// until it is built. See [Table#openUniqueIndex(String, String...)].
+  public void openUniqueIndex(String index, String... fields) {
+    table.openUniqueIndex(index, fields);
+  }
+
+  /// Creates a synchronous index of the underlying table, unless an identical one exists, and waits
+  /// until it is built. See [Table#openSynchronousIndex(String, String...)].
+  public void openSynchronousIndex(String index, String... fields) {
+    table.openSynchronousIndex(index, fields);
+  }
+
   private Document<T> document(Reply.Row row) {
     return document(row.key(), row.item());
   }

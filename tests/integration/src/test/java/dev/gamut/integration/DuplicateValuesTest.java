@@ -40,8 +40,8 @@ final class DuplicateValuesTest {
   record User(String email) {}
 
   private static Documents<User> users(Table table) {
-    table.openUniqueIndex("by-email", "email");
     Documents<User> users = table.as(User.class);
+    users.openUniqueIndex("by-email", "email");
     users.put(OWNER, ANN);
     users.put(BOB, new User("bob@example.com"));
     return users;

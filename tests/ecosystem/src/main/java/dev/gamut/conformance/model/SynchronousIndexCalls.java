@@ -34,10 +34,7 @@ record SynchronousIndexCalls(Request call, Table table) {
     String[] fields = call.texts("fields").toArray(String[]::new);
     try {
       call.either(() -> done(() -> open(waits ? Request.PATIENCE : Duration.ZERO)))
-          .or(waits && call.is("unique"), () -> done(() -> table.openUniqueIndex(name(), fields)))
-          .or(
-              waits && !call.is("unique"),
-              () -> done(() -> table.openSynchronousIndex(name(), fields)))
+          .or(waits, () -> done(() -> openTwice(fields)))
           .run();
     } catch (GamutException.BadRequestException e) {
       if (!String.valueOf(e.getMessage()).contains("is not ready, because")) {
@@ -46,6 +43,17 @@ record SynchronousIndexCalls(Request call, Table table) {
       if (waits) {
         throw conflicts(e.toString());
       }
+    }
+  }
+
+  /// Opens the index through both views of the table. The second call finds it ready.
+  private void openTwice(String[] fields) {
+    if (call.is("unique")) {
+      table.as(String.class).openUniqueIndex(name(), fields);
+      table.openUniqueIndex(name(), fields);
+    } else {
+      table.as(String.class).openSynchronousIndex(name(), fields);
+      table.openSynchronousIndex(name(), fields);
     }
   }
 
