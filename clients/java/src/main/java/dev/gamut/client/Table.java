@@ -495,7 +495,8 @@ public final class Table {
 
   /// Creates a unique index, unless an identical one exists, and waits until it is built. The table
   /// then rejects every write that would give two documents the same values in these fields.
-  /// Documents that lack one of the fields are exempt.
+  /// Documents that lack one of the fields are exempt, and so is the text that [#put(String,
+  /// String)] stores: write JSON with [#putJson(String, String)].
   ///
   /// ```java
   /// users.openUniqueIndex("by-email", "email");
