@@ -27,14 +27,21 @@ public final class BackupException extends RuntimeException {
   private final String remedy;
   private final @Nullable Refusal refusal;
   private final @Nullable String file;
+  private final boolean isPermanent;
 
   private BackupException(Kind kind, String message, String remedy, @Nullable Refusal refusal) {
-    this(kind, message, remedy, refusal, null);
+    this(kind, message, remedy, refusal, null, false);
   }
 
   private BackupException(
-      Kind kind, String message, String remedy, @Nullable Refusal refusal, @Nullable String file) {
+      Kind kind,
+      String message,
+      String remedy,
+      @Nullable Refusal refusal,
+      @Nullable String file,
+      boolean isPermanent) {
     super(message);
+    this.isPermanent = isPermanent;
     this.file = file;
     this.kind = kind;
     this.remedy = remedy;
@@ -47,7 +54,12 @@ public final class BackupException extends RuntimeException {
 
   /// Returns a failure because a file of the repository is missing or damaged.
   public static BackupException damaged(String file, String message, String remedy) {
-    return new BackupException(Kind.REFUSED, message, remedy, null, file);
+    return new BackupException(Kind.REFUSED, message, remedy, null, file, false);
+  }
+
+  /// Returns a failure that recurs whenever the operation is repeated with the same arguments.
+  public static BackupException permanent(String message, String remedy) {
+    return new BackupException(Kind.REFUSED, message, remedy, null, null, true);
   }
 
   public static BackupException usage(String message, String remedy) {
@@ -80,7 +92,7 @@ public final class BackupException extends RuntimeException {
   /// Returns this failure with an additional line in its remedy.
   public BackupException adding(String more) {
     return new BackupException(
-        kind, text(), remedy.isEmpty() ? more : remedy + "\n" + more, refusal, file);
+        kind, text(), remedy.isEmpty() ? more : remedy + "\n" + more, refusal, file, isPermanent);
   }
 
   public Kind kind() {
@@ -100,6 +112,10 @@ public final class BackupException extends RuntimeException {
   /// Returns the missing or damaged file that caused the failure, or null for any other cause.
   public @Nullable String file() {
     return file;
+  }
+
+  public boolean isPermanent() {
+    return isPermanent;
   }
 
   public String text() {

@@ -60,7 +60,7 @@ record StagedIndexBuilds(RestoreCalls calls, Table staged, TableBackup saved) {
         continue;
       }
       if (index.isEnforced()) {
-        throw BackupException.refused(
+        throw BackupException.permanent(
             "the items in the backup violate the " + describe(index) + ":" + report(index),
             RestoredIndexes.howToSkip(name(), index)
                 + " Then repair the items, and create the index again.");
@@ -68,8 +68,8 @@ record StagedIndexBuilds(RestoreCalls calls, Table staged, TableBackup saved) {
       notes.accept(
           Text.format(
               "the %s was incomplete, and still has conflicts: it becomes ready once you repair the"
-                  + " items that `gamut index duplicates %s %s` lists",
-              describe(index), name(), index.name()));
+                  + " items that `gamut index list %s --duplicates` lists",
+              describe(index), name()));
     }
   }
 

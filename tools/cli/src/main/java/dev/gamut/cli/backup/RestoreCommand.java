@@ -338,6 +338,9 @@ public final class RestoreCommand extends DataCommand {
             "The restore is unfinished, and continues only if the file is repaired. `gamut restore"
                 + " abandon` removes what was loaded.");
       }
+      if (failure.isPermanent()) {
+        throw failure.adding("Otherwise, `gamut restore abandon` removes what was loaded.");
+      }
       throw failure.refusal() == Refusal.FORBIDDEN ? failure : failure.adding(resume(backup));
     } catch (IOException failure) {
       output.progress("The restore is unfinished. " + resume(backup));

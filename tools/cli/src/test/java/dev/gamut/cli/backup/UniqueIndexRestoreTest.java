@@ -125,6 +125,7 @@ final class UniqueIndexRestoreTest {
       Run stopped = on.attempt("restore", backups, "twice", "--replace");
       assertFails(1, "[7]: 'k0', 'k1'", stopped);
       assertFails(1, "--skip-index twice.by-seat", stopped);
+      assertFalse(stopped.err().contains("Run the same command again"), stopped.err());
     }
     assertFalse(table.get("k1").isPresent());
     assertFails(
@@ -145,6 +146,7 @@ final class UniqueIndexRestoreTest {
 
     Run run = on.run("restore", backups, "unrepaired", "--as", "repaired");
     assertTrue(run.err().contains("still has conflicts"), run.err());
+    assertTrue(run.err().contains("`gamut index list repaired --duplicates`"), run.err());
     Table restored = on.client().table("repaired");
     assertEquals(1, restored.indexDuplicates(INDEX).count());
     assertTrue(restored.delete("k1").isApplied());
