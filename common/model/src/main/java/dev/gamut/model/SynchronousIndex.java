@@ -67,7 +67,7 @@ public record SynchronousIndex(IndexSpec index, boolean isUnique, State state) {
     }
     return "a unique or synchronous index requires a consensus table, or a single-leader table"
         + " whose --acknowledge is not async, because "
-        + (table.strategy().ordersWrites()
+        + (table.strategy() == StrategyKind.SINGLE_LEADER
             ? "a failover could lose a document and retain its index entries"
             : "a "
                 + table.strategy().label()

@@ -15,6 +15,7 @@ import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Member;
 import dev.gamut.model.PlacementRules;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableCopy;
@@ -393,6 +394,10 @@ record CatalogChangeResult(@Nullable Catalog catalog, Result.@Nullable Refused r
         version,
         name,
         found -> {
+          Invariant.require(
+              !SynchronousIndex.isTable(found.spec()),
+              "'%s' is an internal table, which has no indexes",
+              name);
           Invariant.require(
               found.spec().quorums().conflict() != ConflictPolicy.COUNTER,
               "table '%s' stores counters, which have no fields to index",

@@ -18,6 +18,7 @@ import dev.gamut.model.AlterationRules;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.CopyRules;
 import dev.gamut.model.Cutover;
+import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
@@ -187,6 +188,9 @@ final class AlterCommand extends DataCommand.OfTable {
     TableAlteration change = change();
     Catalog catalog = client.catalog(connection.timeoutNanos());
     Table table = catalog.table(tableName);
+    if (table != null && GlobalIndex.isTable(table.spec())) {
+      Table _ = usable(() -> AlterationRules.apply(catalog, table, change));
+    }
     if (table != null && usable(() -> change.needsCopy(table.spec()))) {
       return migrate(
           client, catalog, table, usable(() -> change.ofCopy(table.spec(), catalog.members())));

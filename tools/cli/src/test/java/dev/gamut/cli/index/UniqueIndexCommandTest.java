@@ -1,5 +1,6 @@
 package dev.gamut.cli.index;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -74,6 +75,15 @@ final class UniqueIndexCommandTest {
     assertPrints(1, "drop the index", "table alter users --strategy leaderless");
     assertPrints(0, "dropped", "index drop users by-email");
     assertPrints(0, "", "put users bob {\"email\":\"a@example.com\"}");
+  }
+
+  @Test
+  void rejectedChangesGiveTheirReason() {
+    assertPrints(0, "", CREATE + " --synchronous");
+    assertAll(
+        () -> assertPrints(1, "a local table cannot commit", "table alter users --strategy local"),
+        () -> assertPrints(2, "is an index", "table alter users.by-email --partitions 3"),
+        () -> assertPrints(2, "has no indexes", "index create users.by-email x --field x"));
   }
 
   @Test
