@@ -11,6 +11,7 @@ import dev.gamut.client.Gamut;
 import dev.gamut.client.Snapshot;
 import dev.gamut.client.Table;
 import dev.gamut.client.Transaction;
+import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.TableSpec;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -100,7 +101,13 @@ final class BlockingCallsTest {
     assertEquals(List.of(), wrong);
     client.resume();
     client.close();
-    assertEquals(List.of(), cluster.client().locks());
+    // An interrupted call can still create an index, whose build a node runs under its own lock.
+    String buildLock = GlobalIndex.lockOf("");
+    assertEquals(
+        List.of(),
+        cluster.client().locks().stream()
+            .filter(lock -> !lock.name().startsWith(buildLock))
+            .toList());
   }
 
   @Test

@@ -336,6 +336,19 @@ final class ExamplesTest {
     assertEquals(1, cities.query("by-country").stream().count());
   }
 
+  @Test
+  void anAddressIsRegisteredOnce(Gamut gamut) {
+    Table users = gamut.openTable(TableSpec.consensus("registered"));
+    String json = "{\"email\": \"ann@example.com\"}";
+    users.putJson("ann", json);
+    assertThrows(GamutException.DuplicateValueException.class, () -> register(users, json));
+  }
+
+  private static void register(Table users, String json) {
+    users.openUniqueIndex("by-email", "email");
+    users.putJson("bob", json); // throws GamutException.DuplicateValueException
+  }
+
   private static void expiry(Gamut gamut) {
     Table sessions = gamut.openTable(TableSpec.leaderless("logins").withTtl(Duration.ofDays(1)));
     sessions.put("u1", "ann", WriteOptions.expiringAfter(Duration.ofMinutes(30)));
