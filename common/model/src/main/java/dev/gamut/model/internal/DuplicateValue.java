@@ -1,10 +1,9 @@
 package dev.gamut.model.internal;
 
+import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.model.Key;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -57,10 +56,13 @@ public record DuplicateValue(String index, Key existing) {
   }
 
   private static Bytes decode(@Nullable String part) {
-    return part == null
-        ? Bytes.EMPTY
-        : Bytes.wrap(
-            URLDecoder.decode(part, StandardCharsets.ISO_8859_1)
-                .getBytes(StandardCharsets.ISO_8859_1));
+    ByteWriter out = new ByteWriter();
+    int at = 0;
+    while (part != null && at < part.length()) {
+      boolean isEscape = part.charAt(at) == '%';
+      out.u8(isEscape ? HexFormat.fromHexDigits(part, at + 1, at + 3) : part.charAt(at));
+      at += isEscape ? 3 : 1;
+    }
+    return out.take();
   }
 }
