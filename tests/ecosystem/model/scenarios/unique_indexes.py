@@ -82,7 +82,8 @@ def build_with_conflicts(g):
 @scenario(1, HTTP_CLIENTS)
 def existing_synchronous_index(g):
     index = {"table": create(g, "existing"), "index": "by-email", "fields": ["email"]}
-    for options in ({}, {}, {"unique": True}, {"exist_ok": True}, {"exist_ok": True, "unique": True}):
+    unique, exist_ok = {"unique": True}, {"exist_ok": True}
+    for options in ({}, {}, unique, exist_ok, {**exist_ok, **unique}):
         g.call("create_synchronous_index", **index, **options)
     g.call("create_index", **index, exist_ok=True)
     g.call("drop_table", table=index["table"])
