@@ -24,11 +24,20 @@ public record InternalCall(
 
   public static InternalCall of(
       ReplicaHost host, PartitionDescriptor partition, Operation operation, Consumer<Result> done) {
+    return of(host, partition, operation, TIMEOUT_NANOS, done);
+  }
+
+  private static InternalCall of(
+      ReplicaHost host,
+      PartitionDescriptor partition,
+      Operation operation,
+      long timeoutNanos,
+      Consumer<Result> done) {
     Envelope envelope =
-        Envelope.own(Priority.BACKGROUND, TIMEOUT_NANOS, partition.id(), partition.epoch());
+        Envelope.own(Priority.BACKGROUND, timeoutNanos, partition.id(), partition.epoch());
     return new InternalCall(
         new Request(envelope, operation),
-        host.monotonicNanos() + TIMEOUT_NANOS,
+        host.monotonicNanos() + timeoutNanos,
         (result, _) -> done.accept(result));
   }
 
@@ -55,17 +64,25 @@ public record InternalCall(
   }
 
   /// Returns a call that deletes an expired item, unless it has been overwritten since it was read.
+  ///
+  /// @param roundTrips the number of round trips by which to extend the timeout
   static InternalCall delete(
       ReplicaHost host,
       PartitionDescriptor partition,
       Bytes encodedKey,
       Item item,
+      int roundTrips,
       Consumer<Result> done) {
     Condition unchanged =
         Defect.EXPIRE_ANY_VERSION.isPlanted()
             ? new Condition.Always()
             : new Condition.VersionIs(item.single().version());
-    return of(host, partition, new Operation.Delete(encodedKey, unchanged), done);
+    return of(
+        host,
+        partition,
+        new Operation.Delete(encodedKey, unchanged),
+        host.withRoundTrips(TIMEOUT_NANOS, roundTrips),
+        done);
   }
 
   @Override

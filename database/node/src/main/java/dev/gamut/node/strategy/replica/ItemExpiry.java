@@ -6,10 +6,13 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.LogClock;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.node.statemachine.TransactionLocks;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -30,6 +33,13 @@ import org.jspecify.annotations.Nullable;
 /// Leaderless and multi-leader replicas have no common log, and use only their own clock
 /// ([#byClock]).
 public final class ItemExpiry {
+  /// The round trips that are allowed for a delete which also deletes index rows.
+  private static final int INDEXED_DELETE_ROUND_TRIPS = 48;
+
+  /// The encoded keys that are being deleted together with their index rows. Such a delete can
+  /// outlast the interval between scans, and further ones would compete with it for the rows.
+  private final Set<Bytes> deleting = new HashSet<>();
+
   private final ReplicaHost host;
   private final @Nullable PartitionDescriptor partition;
   private final Supplier<HybridTime> logTime;
@@ -139,13 +149,26 @@ public final class ItemExpiry {
     if (descriptor == null) {
       throw new IllegalStateException("no log passes the time of " + encodedKey);
     }
+    boolean isIndexed = hasSynchronousIndexes.getAsBoolean();
+    if (isIndexed && !deleting.add(encodedKey)) {
+      done.accept(TransactionLocks.LOCKED);
+      return;
+    }
     ReplicaObserver probe = host.probe();
     if (probe != null) {
       probe.steps().expiring(descriptor.id(), encodedKey, expired.single().version());
     }
     writes.accept(
         InternalCall.delete(
-            host, descriptor, encodedKey, expired, result -> done.accept(refusal(result))));
+            host,
+            descriptor,
+            encodedKey,
+            expired,
+            isIndexed ? INDEXED_DELETE_ROUND_TRIPS : 0,
+            result -> {
+              deleting.remove(encodedKey);
+              done.accept(refusal(result));
+            }));
   }
 
   private static Result.@Nullable Refused refusal(Result result) {

@@ -123,7 +123,7 @@ final class VotingAttempt {
         next,
         operation,
         new TransactionRequest.AwaitTurn(id.request(), uses, ticket, reserveNanos),
-        Math.max(1, listener.untilNanos() - now()),
+        turnTimeoutNanos(),
         result -> {
           if (isEnded) {
             release(next);
@@ -141,6 +141,13 @@ final class VotingAttempt {
             then.run();
           }
         });
+  }
+
+  /// Returns for how long to wait for a turn. It leaves time to use the turn. Otherwise every
+  /// commit in a long queue could reach its head only to time out.
+  private long turnTimeoutNanos() {
+    long leftNanos = Math.max(2, listener.untilNanos() - now());
+    return Math.max(leftNanos / 2, leftNanos - coordinator.host.withRoundTrips(0, 6));
   }
 
   /// Prepares the given partitions of a wave concurrently, and runs `then` after the last response.
