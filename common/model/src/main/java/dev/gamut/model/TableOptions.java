@@ -20,6 +20,8 @@ public final class TableOptions {
   static final String CONDITIONAL_ONLY = "conditionalOnly";
 
   private static final List<StrategyKind> HAVING_QUORUMS = List.of(LEADERLESS, MULTI_LEADER);
+  private static final List<StrategyKind> HAVING_LEADERS =
+      List.of(StrategyKind.CONSENSUS, SINGLE_LEADER);
 
   /// What majorities decide when a table takes conditional writes only.
   static final Set<String> DECIDED = Set.of("writeQuorum", "sloppy", "conflict");
@@ -41,6 +43,39 @@ public final class TableOptions {
           "never",
           "Retention period of the change feed, which consumers such as `gamut watch` read:"
               + " 12h, 7d or never. Each write also stores the item's old and new values.",
+          List.of());
+
+  /// The site in which the table's leaders are whenever possible; null if it has none.
+  public static final TableOption<String> HOME =
+      new TableOption<>(
+          "home",
+          ValueType.TEXT,
+          "SITE",
+          "none",
+          "The home site, or none. The table's leaders are in this site whenever it is available.",
+          HAVING_LEADERS);
+
+  /// How leaders confirm linearizable reads: `lease`, or null for a round trip to a majority.
+  public static final TableOption<String> READS =
+      new TableOption<>(
+          "reads",
+          ValueType.TEXT,
+          "quorum|lease",
+          "quorum",
+          "How a leader serves linearizable reads. quorum: after a round trip to a majority."
+              + " lease: without a round trip; each node's clock rate must be accurate to 10%,"
+              + " and a failover takes up to 1.5 s longer.",
+          HAVING_LEADERS);
+
+  /// The values that the change feed stores: `new`, or null for the old and the new value.
+  public static final TableOption<String> CHANGE_VALUES =
+      new TableOption<>(
+          "changeValues",
+          ValueType.TEXT,
+          "old-and-new|new",
+          "old-and-new",
+          "The values that the change feed stores with each write. Omitting the old value makes"
+              + " writes faster.",
           List.of());
 
   /// In the order in which they are given to a table: what limits others comes first.
@@ -227,7 +262,10 @@ public final class TableOptions {
               spec -> unless(Level.OF_TABLE, spec.settings().defaultLevel()),
               (spec, said) -> spec.with(Level.parse(said))),
           MAX_VALUE_SIZE,
-          CHANGES);
+          CHANGES,
+          CHANGE_VALUES,
+          HOME,
+          READS);
 
   private TableOptions() {}
 
