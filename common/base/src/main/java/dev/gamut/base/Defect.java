@@ -15,6 +15,16 @@ public enum Defect {
   READ_WITHOUT_QUORUM,
   /// Raft: a new leader serves reads before it has committed in its own term.
   READ_BEFORE_OWN_COMMIT,
+  /// Raft: a follower votes and campaigns although it has promised a lease.
+  IGNORE_LEASE_PROMISE,
+  /// Raft: a restarted follower does not keep its promise of a lease.
+  FORGET_LEASE_PROMISE,
+  /// Raft: a leader uses its lease after it has asked a follower to take over.
+  KEEP_LEASE_AFTER_TRANSFER,
+  /// Raft: a lease still relies on a follower that has lost its state.
+  KEEP_LEASE_OF_LOST_FOLLOWER,
+  /// Raft: a lease is measured by a clock that stops while the machine is suspended.
+  LEASE_ON_MONOTONIC_CLOCK,
   /// Raft: a vote leaves before it is durable.
   VOTE_BEFORE_PERSIST,
   /// Raft: a follower acknowledges entries before they are durable.

@@ -1,5 +1,6 @@
 package dev.gamut.node.clock;
 
+import dev.gamut.base.Defect;
 import dev.gamut.base.Now;
 import dev.gamut.base.WallTime;
 import dev.gamut.io.Clock;
@@ -28,6 +29,11 @@ public final class CachedClock {
 
   public long monotonicNanos() {
     return now().monotonicNanos();
+  }
+
+  /// Reads [Clock#bootNanos]. It is never cached, because the thread may have been paused.
+  public long bootNanos() {
+    return Defect.LEASE_ON_MONOTONIC_CLOCK.isPlanted() ? clock.monotonicNanos() : clock.bootNanos();
   }
 
   /// Returns the latest that the wall-clock time can be, given the clock's error interval.

@@ -11,6 +11,7 @@ import dev.gamut.io.Loop;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableId;
+import dev.gamut.model.TableSpec;
 import dev.gamut.node.admission.Backpressure;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.statemachine.LocalIndexes;
@@ -125,6 +126,21 @@ public final class PartitionHost implements ReplicaHost {
   @Override
   public long monotonicNanos() {
     return shard.time().monotonicNanos();
+  }
+
+  @Override
+  public void refreshTime() {
+    shard.time().invalidate();
+  }
+
+  @Override
+  public long bootNanos() {
+    return shard.time().bootNanos();
+  }
+
+  @Override
+  public @Nullable TableSpec table() {
+    return shard.specOf(descriptor.table());
   }
 
   @Override

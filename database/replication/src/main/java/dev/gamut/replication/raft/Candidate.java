@@ -55,6 +55,12 @@ final class Candidate {
     if (!state.isPromotable() || state.role == RaftRole.LEADER) {
       return;
     }
+    long promisedNanos = state.promisedNanos();
+    if (promisedNanos > 0) {
+      long timeout = state.config.electionTimeoutMinNanos();
+      state.electionIn(promisedNanos + timeout / 16, promisedNanos + timeout / 4);
+      return;
+    }
     roles.preCampaign();
     grants = 0;
     long lastIndex = state.log.lastIndex();

@@ -6,6 +6,7 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.replication.raft.log.Entry;
+import dev.gamut.replication.raft.message.RaftMessage;
 import dev.gamut.replication.raft.message.RaftMessage.AppendEntries;
 import dev.gamut.replication.raft.message.RaftMessage.AppendEntriesAccepted;
 import dev.gamut.replication.raft.message.RaftMessage.AppendEntriesRejected;
@@ -66,6 +67,7 @@ final class Follower {
 
   void heartbeat(NodeId from, Heartbeat message) {
     state.firstRetained = message.firstRetained();
+    state.removeExpiredLeasePromise();
     if (!state.installing) {
       learnCommit(message.commit());
       learnClosedTime(message.closedTime(), message.commit());
@@ -77,6 +79,15 @@ final class Follower {
       state.send(
           from,
           new HeartbeatResponse(state.term, message.round(), state.verified, verifiedAndDurable()));
+    }
+  }
+
+  /// Promises a lease, unless this replica has lost state and so counts toward no majority.
+  void promiseLease(NodeId from, RaftMessage.LeaseRequest request) {
+    if (!state.behind) {
+      state.extendLeasePromise();
+      RaftMessage grant = new RaftMessage.LeaseGrant(state.term, request.startNanos());
+      state.sendOncePersisted(from, grant, Defect.ACK_BEFORE_PERSIST);
     }
   }
 

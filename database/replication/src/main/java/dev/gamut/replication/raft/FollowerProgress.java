@@ -49,6 +49,12 @@ final class FollowerProgress {
   /// The latest heartbeat round to which the follower has responded; used to confirm reads.
   long confirmedRound;
 
+  /// The start of the latest lease that the follower has promised, by the leader's boot clock.
+  long leaseStartNanos = LeaderLease.NONE;
+
+  /// The start of the latest lease for which the follower may have forgotten its promise.
+  long leaseRevokedNanos = LeaderLease.NONE;
+
   /// The last index sent, acknowledged or not, and when.
   private long sentIndex;
 

@@ -13,6 +13,7 @@ import dev.gamut.replication.raft.message.Membership.MemberRole;
 import dev.gamut.replication.raft.message.RaftEffect;
 import dev.gamut.replication.raft.message.RaftEffect.ChangeRefusal;
 import dev.gamut.replication.raft.message.RaftEvent.Proposal;
+import dev.gamut.replication.raft.message.RaftMessage;
 import dev.gamut.replication.raft.message.RaftMessage.AppendEntriesAccepted;
 import dev.gamut.replication.raft.message.RaftMessage.AppendEntriesRejected;
 import dev.gamut.replication.raft.message.RaftMessage.FollowerResponse;
@@ -39,6 +40,7 @@ final class Leader {
   private final LeadershipTransfer transfer;
   private final FollowerProgressTable followers;
   private final Heartbeats heartbeats;
+  private final LeaderLease lease;
   private final EntryTimes times;
   private final ProposalInbox inbox;
   private final RaftMembershipRules changes;
@@ -59,6 +61,7 @@ final class Leader {
     transfer = new LeadershipTransfer(state);
     followers = new FollowerProgressTable();
     heartbeats = new Heartbeats(state, followers, readIndex);
+    lease = new LeaderLease(state, followers, transfer);
     times = new EntryTimes(state);
     inbox = new ProposalInbox(state, transfer, times);
     changes = new RaftMembershipRules(state, followers, transfer, backlog);
@@ -74,6 +77,7 @@ final class Leader {
     uncommitted.clear();
     transfer.clear();
     readIndex.beginLeading();
+    lease.revoke();
     heartbeats.begin();
     watchQuorum(state.nowNanos());
     times.beginLeading();
@@ -114,6 +118,7 @@ final class Leader {
   /// after each step, so that no follower is removed while its response is being handled.
   void syncFollowers() {
     if (!followers.areOf(state.quorum)) {
+      lease.revoke();
       long last = state.log.lastIndex();
       followers
           .follow(state.quorum, last, state.nowNanos(), readIndex.latest())
@@ -182,6 +187,7 @@ final class Leader {
         snapshots.end(follower);
       }
       follower.recovering(readIndex.latest());
+      lease.revoke(follower);
     }
   }
 
@@ -392,14 +398,19 @@ final class Leader {
 
   void readRequested(long id, boolean isUrgent) {
     readIndex.requested(id);
-    if (isUrgent || readIndex.wantsRound()) {
+    if (isUrgent) {
       startRound();
+    } else {
+      startWaitingReads();
     }
   }
 
   private void startWaitingReads() {
-    if (readIndex.wantsRound()) {
+    long dueNanos = readIndex.nextRoundNanos();
+    if (dueNanos <= state.nowNanos()) {
       startRound();
+    } else {
+      state.ensure(RaftTimer.HEARTBEAT, dueNanos);
     }
   }
 
@@ -422,6 +433,37 @@ final class Leader {
     startWaitingReads();
   }
 
+  // Leases.
+
+  /// Confirms a read without a heartbeat round if this leader holds a lease, and returns whether it
+  /// did.
+  boolean tryLeaseRead(long id, long bootNanos) {
+    boolean isConfirmed = readIndex.hasCommittedOwn() && lease.isHeld(bootNanos);
+    if (isConfirmed) {
+      state.effects.add(new RaftEffect.ReadReady(id, state.commit));
+    }
+    return isConfirmed;
+  }
+
+  void requestLease(long bootNanos) {
+    lease.request(bootNanos);
+  }
+
+  void leaseGranted(NodeId from, RaftMessage.LeaseGrant grant) {
+    FollowerProgress follower = followers.of(from);
+    if (follower != null) {
+      lease.granted(follower, grant.startNanos());
+    }
+  }
+
+  /// Returns whether only a new term allows another lease, and this leader is likely to win it.
+  boolean needsNewTermForLease() {
+    long now = state.nowNanos();
+    long since = now - 2 * state.config.heartbeatNanos();
+    return lease.isForfeited()
+        && followers.agreed(follower -> follower.contactNanos, now, since) > since;
+  }
+
   // Timers.
 
   void heartbeatTimerFired() {
@@ -431,6 +473,7 @@ final class Leader {
           backlog.beat(followers.slowestMatch(), state.nowNanos());
           retention.update(followers, backlog);
         });
+    startWaitingReads();
   }
 
   /// Returns whether to step down because no majority has responded for an election timeout, so

@@ -12,6 +12,9 @@ final class LeadershipTransfer {
   private @Nullable NodeId to;
   private long deadlineNanos = Long.MAX_VALUE;
 
+  /// The latest term in which this replica sent `TimeoutNow`.
+  private long timeoutNowTerm = -1;
+
   LeadershipTransfer(RaftState state) {
     this.state = state;
   }
@@ -30,6 +33,10 @@ final class LeadershipTransfer {
     return to != null;
   }
 
+  boolean hasSentTimeoutNow() {
+    return timeoutNowTerm == state.term;
+  }
+
   long deadlineNanos() {
     return deadlineNanos;
   }
@@ -38,6 +45,7 @@ final class LeadershipTransfer {
   /// its responses, because the message may be lost.
   void maybeTell(FollowerProgress follower) {
     if (follower.node.equals(to) && follower.matchIndex == state.log.lastIndex()) {
+      timeoutNowTerm = state.term;
       state.send(follower.node, new RaftMessage.TimeoutNow(state.term));
     }
   }

@@ -56,6 +56,7 @@ import org.jspecify.annotations.Nullable;
 ///     catch up    SnapshotSender and SnapshotReceiver replace a log that is too far behind
 ///     apply       CommittedEntries passes committed entries to the node
 ///     read        ReadIndex confirms leadership with a majority before a linearizable read
+///     lease       LeaderLease makes that unnecessary while a majority keeps its LeasePromise
 ///     transfer    LeadershipTransfer passes leadership to another replica
 ///
 /// [RaftState] holds the state that all roles share. A term has at most one leader, and membership
@@ -138,6 +139,13 @@ public final class Raft {
       case Persisted(var sequence) -> persisted(sequence);
       case TimerFired(var timer) -> timerFired(timer);
       case ReadRequested(var id, var isUrgent) -> readRequested(id, isUrgent);
+      case RaftEvent.LeaseReadRequested(var id, var bootNanos) -> {
+        if (!isLeader() || !leading.tryLeaseRead(id, bootNanos)) {
+          readRequested(id, false);
+        }
+      }
+      case RaftEvent.RenewLease(var bootNanos) when isLeader() -> renewLease(bootNanos);
+      case RaftEvent.RenewLease _ -> {}
       case RaftEvent.ApplyGathered() -> applier.run();
       case Applied(var index) -> applier.applied(index);
       case Compact(var index) -> compact(index);
@@ -184,6 +192,17 @@ public final class Raft {
       leading.readRequested(id, isUrgent);
     } else {
       state.effects.add(new RaftEffect.ReadRefused(id, state.leader));
+    }
+  }
+
+  /// Extends the lease. If a failed transfer has ended leases for this term, the leader transfers
+  /// leadership to itself instead, which starts a new term.
+  private void renewLease(long bootNanos) {
+    if (leading.needsNewTermForLease()) {
+      roles.stepDown();
+      candidate.timeoutNow();
+    } else {
+      leading.requestLease(bootNanos);
     }
   }
 
@@ -252,6 +271,8 @@ public final class Raft {
           Heartbeat _,
           SnapshotDeferred _,
           TimeoutNow _,
+          RaftMessage.LeaseRequest _,
+          RaftMessage.LeaseGrant _,
           LostTailTaken _,
           FollowerResponse _ -> {
         if (!snapshotSender.answeredDetached(from, message)
@@ -320,7 +341,10 @@ public final class Raft {
       case RequestVoteResponse response -> candidate.voteAnswered(from, response);
       case FollowerResponse answer when isLeader() -> leading.receive(from, answer);
       case SnapshotDeferred deferred when isLeader() -> leading.snapshotDeferred(from, deferred);
+      case RaftMessage.LeaseRequest request -> follower.promiseLease(from, request);
+      case RaftMessage.LeaseGrant grant when isLeader() -> leading.leaseGranted(from, grant);
       case SnapshotDeferred _,
+          RaftMessage.LeaseGrant _,
           PreVote _,
           PreVoteResponse _,
           RequestVote _,

@@ -65,6 +65,7 @@ final class RaftState {
 
   final StalenessBound closed = new StalenessBound();
   final RandomSource entropy;
+  private final LeasePromise leasePromise;
 
   RaftRole role = RaftRole.FOLLOWER;
   long term;
@@ -154,6 +155,7 @@ final class RaftState {
     members = membersAtStart(start);
     quorum = new Quorum(members, self);
     this.now = now;
+    leasePromise = new LeasePromise(start.hardState().promisesLease(), now.monotonicNanos());
     Invariant.check(log.lastTerm() <= term, "log of term %d, state of %d", log.lastTerm(), term);
   }
 
@@ -194,6 +196,19 @@ final class RaftState {
       vote = candidate;
       hardStateDirty = true;
     }
+  }
+
+  void extendLeasePromise() {
+    hardStateDirty |= leasePromise.extend(nowNanos());
+  }
+
+  void removeExpiredLeasePromise() {
+    hardStateDirty |= leasePromise.removeIfExpired(nowNanos());
+  }
+
+  /// Returns how long a [LeasePromise] still forbids voting and campaigning; 0 if none does.
+  long promisedNanos() {
+    return leasePromise.remainingNanos(nowNanos());
   }
 
   void advanceCommit(long index) {
@@ -237,7 +252,8 @@ final class RaftState {
   void persist(List<Entry> entries) {
     HardState state = null;
     if (isDirty() || COMMITS_PER_WRITE.isReachedBy(commit - emittedCommit)) {
-      state = new HardState(term, vote, commit, members.haveChanged() ? members : null);
+      RaftMemberLists changed = members.haveChanged() ? members : null;
+      state = new HardState(term, vote, commit, changed, leasePromise.isStored());
       hardStateDirty = false;
       emittedCommit = commit;
       commitDueNanos = Long.MAX_VALUE;

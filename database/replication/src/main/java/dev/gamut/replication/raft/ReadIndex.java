@@ -14,7 +14,13 @@ import org.jspecify.annotations.Nullable;
 /// A round number is never reused: it only increases, and a response counts only in its own term,
 /// in which a replica leads at most once. A number that was reused across retries or leaders would
 /// let an old response confirm a new read.
+///
+/// Reads that arrive during a round share the next one. Between distant nodes, that one starts
+/// before the first has ended, so that a read waits little more than one round trip.
 final class ReadIndex {
+  /// The minimum interval between overlapping rounds. Rounds that take less time do not overlap.
+  private static final long OVERLAP_NANOS = 5_000_000;
+
   private final RaftState state;
 
   /// A heartbeat round that confirms leadership for a number of reads.
@@ -24,7 +30,8 @@ final class ReadIndex {
   /// @param closes a log index at or above every write that was acknowledged before the round
   ///   started
   /// @param start when the round started
-  private record Round(long number, long commit, long closes, HybridTime start, int reads) {}
+  private record Round(
+      long number, long commit, long closes, HybridTime start, long startNanos, int reads) {}
 
   /// Rounds that began and are not confirmed, oldest first.
   private final ArrayDeque<Round> unconfirmed = new ArrayDeque<>();
@@ -35,6 +42,10 @@ final class ReadIndex {
 
   private int waiting;
   private long latest;
+  private long latestStartNanos;
+
+  /// How long the most recently confirmed round took.
+  private long durationNanos;
 
   /// The staleness bound to send to followers: a time such that all writes acknowledged before it
   /// are committed. It is the start of the latest confirmed heartbeat round for which that holds.
@@ -78,10 +89,16 @@ final class ReadIndex {
     waiting++;
   }
 
-  /// Returns whether to start a round now: reads are waiting, no round with reads is in progress,
-  /// and this leader has committed an entry of its term.
-  boolean wantsRound() {
-    return waiting > 0 && reads.size() == waiting && hasCommittedOwn();
+  /// Returns when to start a round for the waiting reads. Returns [Long#MAX_VALUE] if there are
+  /// none, or if they wait for the round in progress or for this leader's first commit.
+  long nextRoundNanos() {
+    if (waiting == 0 || !hasCommittedOwn()) {
+      return Long.MAX_VALUE;
+    }
+    if (reads.size() == waiting) {
+      return state.nowNanos();
+    }
+    return durationNanos > OVERLAP_NANOS ? latestStartNanos + OVERLAP_NANOS : Long.MAX_VALUE;
   }
 
   /// Starts a round for the waiting reads. The caller sends the heartbeats.
@@ -97,7 +114,8 @@ final class ReadIndex {
         closes = state.log.lastIndex();
         state.log.advanceTime(start);
       }
-      unconfirmed.add(new Round(latest, state.commit, closes, start, waiting));
+      latestStartNanos = state.nowNanos();
+      unconfirmed.add(new Round(latest, state.commit, closes, start, latestStartNanos, waiting));
       waiting = 0;
     }
   }
@@ -106,6 +124,7 @@ final class ReadIndex {
   void confirmed(long number, long applied) {
     while (!unconfirmed.isEmpty() && unconfirmed.getFirst().number() <= number) {
       Round round = unconfirmed.removeFirst();
+      durationNanos = state.nowNanos() - round.startNanos();
       for (int i = 0; i < round.reads(); i++) {
         state.effects.add(new RaftEffect.ReadReady(reads.remove(), round.commit()));
       }
@@ -114,7 +133,7 @@ final class ReadIndex {
     }
   }
 
-  private boolean hasCommittedOwn() {
+  boolean hasCommittedOwn() {
     return state.commit >= state.ownFirstIndex || Defect.READ_BEFORE_OWN_COMMIT.isPlanted();
   }
 }

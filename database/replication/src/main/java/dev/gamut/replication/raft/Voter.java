@@ -33,6 +33,7 @@ final class Voter {
     boolean granted =
         request.term() > state.term
             && !state.isLeaderFresh()
+            && state.promisedNanos() == 0
             && canVoteFor(from, request.electorate())
             && covers(from, request.lastIndex(), request.lastTerm());
     long term = granted ? request.term() : state.term;
@@ -63,6 +64,9 @@ final class Voter {
   }
 
   void vote(NodeId from, RequestVote request) {
+    if (state.promisedNanos() > 0 && !request.transfer()) {
+      return;
+    }
     if (request.term() > state.term) {
       if (state.isLeaderFresh() && !request.transfer()) {
         DefensiveBranch.VOTE_IGNORED_WITH_LIVE_LEADER.taken();

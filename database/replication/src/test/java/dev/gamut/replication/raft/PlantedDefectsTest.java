@@ -29,6 +29,18 @@ class PlantedDefectsTest {
 
   @ParameterizedTest
   @CsvSource({
+    "IGNORE_LEASE_PROMISE, lease-outlasts-a-crash-report",
+    "FORGET_LEASE_PROMISE, lease-promise-survives-a-restart",
+    "KEEP_LEASE_AFTER_TRANSFER, lease-ends-with-a-transfer",
+    "KEEP_LEASE_OF_LOST_FOLLOWER, lease-ends-with-a-lost-follower"
+  })
+  void leaseStoriesFind(Defect defect, String story) {
+    assertDetected(
+        defect, "stale read|wanted", () -> TestScript.check("raft", story, new StoryCluster()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "COMMIT_OLDER_TERM, figure-8-older-terms, leader completeness",
     "REUSE_READ_ID, late-answer-confirms-no-later-read, round=2 .*; got .* round=1",
     "READ_WITHOUT_QUORUM, reads-in-a-minority, got n1 read 1 ready",

@@ -31,8 +31,10 @@ final class RaftSchedule {
   private final RaftWorld world;
   private final MemberSchedule members;
   private final boolean isCatalog;
+  private boolean hasLeases;
   private long nextId = 1;
   private int losses;
+  private int immediateReads;
 
   RaftSchedule(long seed) {
     this(seed, false);
@@ -55,6 +57,12 @@ final class RaftSchedule {
     members = new MemberSchedule(world, entropy, weather.voters());
   }
 
+  /// Makes leaders hold leases, on clocks that drift as far as leases permit.
+  RaftSchedule withLeases() {
+    hasLeases = true;
+    return this;
+  }
+
   /// Runs it to its end; throws when a property does not hold.
   RaftSchedule run() {
     for (int node = 0; node < world.size(); node++) {
@@ -71,6 +79,9 @@ final class RaftSchedule {
     }
     if (isCatalog) {
       every(20, 200, this::requestCommitted);
+    }
+    if (hasLeases) {
+      every(100, 300, this::renewLeases);
     }
     world.turnUntil(FAULTS_UNTIL);
     world.calmDown();
@@ -100,6 +111,11 @@ final class RaftSchedule {
 
   int readsServed() {
     return world.invariants.readsServed();
+  }
+
+  /// Returns how many reads were confirmed without a message, in groups of several voters.
+  int immediateReads() {
+    return immediateReads;
   }
 
   int changes() {
@@ -150,8 +166,27 @@ final class RaftSchedule {
     for (int i = entropy.below(3); i >= 0 && replica != null; i--) {
       long id = nextId++;
       world.invariants.readRequested(replica, id);
-      replica.step(new RaftEvent.ReadRequested(id));
+      int served = readsServed();
+      replica.step(
+          hasLeases
+              ? new RaftEvent.LeaseReadRequested(id, bootNanos())
+              : new RaftEvent.ReadRequested(id));
+      boolean isAlone = replica.raft().members().latest().members().voters().size() == 1;
+      immediateReads += isAlone ? 0 : readsServed() - served;
     }
+  }
+
+  private void renewLeases() {
+    for (int node = 0; node < world.size(); node++) {
+      if (world.isAwake(node)) {
+        world.replica(node).step(new RaftEvent.RenewLease(bootNanos()));
+      }
+    }
+  }
+
+  /// Returns the time on a clock that is 10% slow, relative to followers that are 10% fast.
+  private long bootNanos() {
+    return world.nowNanos() * 9 / 11;
   }
 
   /// Any replica sends requests, because a response can arrive after its role has changed.

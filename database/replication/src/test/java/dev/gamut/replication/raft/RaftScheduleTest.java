@@ -48,6 +48,20 @@ class RaftScheduleTest {
   }
 
   @Test
+  void leaseReadsAreFreshUnderEverySchedule() {
+    long reads = 0;
+    for (int i = 0; i < SCHEDULES; i++) {
+      RaftSchedule schedule = new RaftSchedule(i).withLeases();
+      try {
+        reads += schedule.run().immediateReads();
+      } catch (RuntimeException | AssertionError e) {
+        throw new AssertionError("seed " + i + " " + schedule + ": " + e.getMessage(), e);
+      }
+    }
+    assertTrue(reads > 50L * SCHEDULES, "few reads used a lease: " + reads);
+  }
+
+  @Test
   void theSameSeedGivesTheSameRun() {
     RaftSchedule first = new RaftSchedule(7).run();
     RaftSchedule second = new RaftSchedule(7).run();

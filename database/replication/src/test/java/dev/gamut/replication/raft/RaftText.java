@@ -63,6 +63,8 @@ public final class RaftText {
           " #" + m.snapshotId() + " next=" + m.nextChunk();
       case RaftMessage.SnapshotDeferred m ->
           " #" + m.snapshotId() + " wait=" + m.waitNanos() / 1_000_000;
+      case RaftMessage.LeaseRequest m -> " start=" + m.startNanos() / 1_000_000;
+      case RaftMessage.LeaseGrant m -> " start=" + m.startNanos() / 1_000_000;
       case RaftMessage.TimeoutNow _, RaftMessage.Recovery _ -> "";
       case RaftMessage.RecoveryResponse m ->
           (m.behind() ? " behind" : "")

@@ -65,7 +65,8 @@ final class StoryCluster implements TestScript.Player, TestReplica.Surroundings 
       case "cut" -> links(command, cut::add);
       case "heal" -> cut.clear();
       case "propose" -> propose(command);
-      case "read" -> read(replica(command.word(0)));
+      case "read" -> read(replica(command.word(0)), command.has("lease"));
+      case "renew" -> replica(command.word(0)).step(new RaftEvent.RenewLease(nowNanos));
       case "hold" -> held.add(command.word(1) + command.word(0));
       case "release" -> release(command);
       case "write" -> replica(command.word(0)).finishWrites((int) command.number("count", 1));
@@ -339,10 +340,13 @@ final class StoryCluster implements TestScript.Player, TestReplica.Surroundings 
     replica(command.word(0)).step(new RaftEvent.Propose(proposals));
   }
 
-  private void read(TestReplica replica) {
+  private void read(TestReplica replica, boolean usesLease) {
     long id = nextId++;
     invariants.readRequested(replica, id);
-    replica.step(new RaftEvent.ReadRequested(id));
+    replica.step(
+        usesLease
+            ? new RaftEvent.LeaseReadRequested(id, nowNanos)
+            : new RaftEvent.ReadRequested(id));
   }
 
   private void compact(ScriptCommand command) {

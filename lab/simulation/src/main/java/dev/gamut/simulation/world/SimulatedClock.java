@@ -23,6 +23,7 @@ public final class SimulatedClock implements Clock {
   private double rate = 1.0;
   private long rateSinceWorld;
   private long rateSinceLocal;
+  private long suspendedNanos;
   private long jumpMillis;
   private long shownMillis;
   private @Nullable SimulatedFault jump;
@@ -49,6 +50,26 @@ public final class SimulatedClock implements Clock {
       drift = null;
     }
     return localNanosAt(world.nowNanos());
+  }
+
+  @Override
+  public long bootNanos() {
+    return monotonicNanos() + suspendedNanos;
+  }
+
+  /// Stops monotonic time, but not boot time, from now on for the given duration.
+  void suspend(long nanos) {
+    long resumed = localNanosAt(world.nowNanos() + nanos);
+    rateSinceLocal = localNanosAt(world.nowNanos());
+    rateSinceWorld = world.nowNanos() + nanos;
+    suspendedNanos += resumed - rateSinceLocal;
+  }
+
+  /// Ends a suspension early.
+  void resume() {
+    long remaining = Math.max(0, rateSinceWorld - world.nowNanos());
+    rateSinceWorld -= remaining;
+    suspendedNanos -= (long) (remaining * rate);
   }
 
   @Override
@@ -91,12 +112,12 @@ public final class SimulatedClock implements Clock {
     Invariant.check(newRate > 0, "time must go on");
     long local = localNanosAt(world.nowNanos());
     rateSinceLocal = local;
-    rateSinceWorld = world.nowNanos();
+    rateSinceWorld = Math.max(rateSinceWorld, world.nowNanos());
     rate = newRate;
     drift = fault;
   }
 
   private long localNanosAt(long worldNanos) {
-    return rateSinceLocal + (long) ((worldNanos - rateSinceWorld) * rate);
+    return rateSinceLocal + (long) (Math.max(0, worldNanos - rateSinceWorld) * rate);
   }
 }

@@ -159,9 +159,18 @@ public final class SimulatedMachine {
     pauseUntil(world.nowNanos() + nanos, world.fault(FaultKind.PAUSED));
   }
 
+  /// Suspends the machine: like a pause, except that the monotonic clock stops too.
+  public void suspend(long nanos) {
+    if (process != null && !isPaused()) {
+      clock.suspend(nanos);
+      pause(nanos);
+    }
+  }
+
   public void resume() {
     if (isPaused()) {
       pausedUntil = world.nowNanos();
+      clock.resume();
       proceed();
     }
   }

@@ -72,6 +72,7 @@ public final class ConsensusReplica extends ProtocolEventProcessor<RaftEvent> im
   private final Raft raft;
   private final PendingWrites writes;
   private final LinearizableReads reads;
+  private final ReadLease lease;
   private final LockQueue locks;
 
   /// The coordinator of the partition's transactions; null if the partition does not store items.
@@ -122,7 +123,12 @@ public final class ConsensusReplica extends ProtocolEventProcessor<RaftEvent> im
             ? null
             : new TransactionCoordinator(
                 host, descriptor, state, locks, this::leadingTerm, this::writeToLog);
-    this.reads = new LinearizableReads(host, descriptor, reader, answeredBy, locks.reads());
+    this.lease =
+        new ReadLease(
+            host,
+            origin.settings().raft().heartbeatNanos(),
+            () -> state != null && state.locks().isAllLocked());
+    this.reads = new LinearizableReads(host, descriptor, reader, answeredBy, locks.reads(), lease);
     if (transactions != null) {
       transactions.confirmLeadershipWith(reads::confirmLeadership);
       transactions.readRangesWith(items.ranges());
@@ -140,9 +146,7 @@ public final class ConsensusReplica extends ProtocolEventProcessor<RaftEvent> im
     int pageBytes = origin.settings().raft().appendBytesMax();
     this.trimmer = new LogTrimmer(host, descriptor, compaction, pageBytes, this::step);
     this.nonVotingMarker = new NonVotingMarker(host, descriptor.id());
-    this.timers =
-        new ReplicaTimers<>(
-            host.loop(), RaftTimer.class, kind -> step(new RaftEvent.TimerFired(kind)));
+    this.timers = new ReplicaTimers<>(host.loop(), RaftTimer.class, this::timerFired);
     this.applier = newApplier(origin.applied());
     reporter.started(origin.start());
     List<RaftEffect> effects = new ArrayList<>();
@@ -168,6 +172,13 @@ public final class ConsensusReplica extends ProtocolEventProcessor<RaftEvent> im
   private void campaignIfNoLeader() {
     if (!closed && raft.leader() == null) {
       step(new RaftEvent.Campaign());
+    }
+  }
+
+  private void timerFired(RaftTimer timer) {
+    step(new RaftEvent.TimerFired(timer));
+    if (timer == RaftTimer.HEARTBEAT && raft.role() == RaftRole.LEADER) {
+      lease.renew(this::step);
     }
   }
 
@@ -300,6 +311,10 @@ public final class ConsensusReplica extends ProtocolEventProcessor<RaftEvent> im
       case RaftMessage.InstallSnapshot chunk -> snapshots.receive(from, chunk, raft.term());
       case RaftMessage.RelayedSnapshot(var chunk) -> snapshots.deliver(from, chunk, received);
       case RaftMessage.CommitRequest request -> relay.serve(from, request, this::step);
+      case RaftMessage.LeaseRequest _ -> {
+        host.refreshTime();
+        step(new RaftEvent.Received(from, received));
+      }
       default -> step(new RaftEvent.Received(from, received));
     }
     status.received(received, host.monotonicNanos());

@@ -90,8 +90,7 @@ public final class ConsensusStarter {
   public void startFromLocal(AppliedPosition applied) {
     SnapshotPoint point = new SnapshotPoint(applied.index(), applied.term(), applied.time());
     var groupState =
-        new LogCompaction.GroupState(
-            new HardState(applied.term(), null, applied.index(), null), point);
+        new LogCompaction.GroupState(new HardState(applied.term(), null, applied.index()), point);
     restartLog(
         groupState,
         new RaftTermReader(host::readLog),
@@ -281,9 +280,7 @@ public final class ConsensusStarter {
       Consumer<@Nullable Replica> done) {
     long term = Math.max(applied.term(), reader.lastTerm());
     if (term > groupState.state().term()) {
-      HardState state =
-          new HardState(term, null, groupState.state().commit(), groupState.state().members());
-      LogCompaction.GroupState raised = groupState.with(state);
+      LogCompaction.GroupState raised = groupState.with(groupState.state().inTerm(term));
       markBehind("has lost its term and vote", () -> finishWithLog(raised, reader, applied, done));
     } else {
       finishWithLog(groupState, reader, applied, done);
@@ -365,8 +362,7 @@ public final class ConsensusStarter {
     return new RaftInitialState(
         host.self(),
         membership(),
-        new HardState(
-            groupState.state().term(), groupState.state().vote(), 0, groupState.state().members()),
+        groupState.state().withCommit(0),
         SnapshotPoint.ZERO,
         List.of(),
         0,

@@ -28,13 +28,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks a leader's in-flight linearizable reads. The reads of one event loop turn share a read
-/// index (Raft dissertation §6.4). They wait until it is confirmed, and then until it is applied.
+/// index (Raft dissertation §6.4). They wait until a majority or the leader's lease confirms it,
+/// and then until it is applied.
 final class LinearizableReads {
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
   private final AppliedStateReader reader;
   private final AnsweredBy answeredBy;
   private final TransactionLockWaiters locks;
+  private final ReadLease lease;
   private List<NodeCall> arrived = new ArrayList<>();
 
   /// The batches of reads that wait for a majority to confirm this leader, by Raft read ID. The map
@@ -63,8 +65,10 @@ final class LinearizableReads {
       PartitionDescriptor descriptor,
       AppliedStateReader reader,
       AnsweredBy answeredBy,
-      TransactionLockWaiters locks) {
+      TransactionLockWaiters locks,
+      ReadLease lease) {
     this.host = host;
+    this.lease = lease;
     this.locks = locks;
     this.answeredBy = answeredBy;
     this.descriptor = descriptor;
@@ -106,7 +110,11 @@ final class LinearizableReads {
     arrived.forEach(call -> call.waitsFor(Wait.REPLICAS, now));
     Round round = new Round(arrived, now);
     arrived = new ArrayList<>();
-    startRound(round, step);
+    RaftEvent request = lease.readRequest(register(round));
+    if (request instanceof RaftEvent.ReadRequested) {
+      lastRoundNanos = now;
+    }
+    step.accept(request);
   }
 
   /// Sends an extra round of heartbeats, unless one was sent recently. It signals to the followers
@@ -116,7 +124,8 @@ final class LinearizableReads {
     if (host.monotonicNanos() - lastRoundNanos >= AppendCoalescer.SUSPENSION_NANOS.get() / 2) {
       // Writes may be acknowledged but not yet committed, so this confirmation does not prove that
       // the applied state is fresh. Long.MIN_VALUE marks it as such.
-      startRound(new Round(List.of(), Long.MIN_VALUE), step);
+      lastRoundNanos = host.monotonicNanos();
+      step.accept(new RaftEvent.ReadRequested(register(new Round(List.of(), Long.MIN_VALUE))));
     }
   }
 
@@ -125,14 +134,14 @@ final class LinearizableReads {
     return arrived.isEmpty() && unconfirmed.isEmpty() && confirmed.isEmpty() && locks.isEmpty();
   }
 
-  private void startRound(Round round, Consumer<RaftEvent> step) {
-    lastRoundNanos = host.monotonicNanos();
+  /// Records a batch of reads as unconfirmed, and returns its Raft read ID.
+  private long register(Round round) {
     unconfirmed.put(++lastId, round);
     ReplicaObserver probe = host.probe();
     if (probe != null) {
       probe.readRequested(descriptor.id(), lastId);
     }
-    step.accept(new RaftEvent.ReadRequested(lastId));
+    return lastId;
   }
 
   /// Handles Raft's confirmation of leadership for read ID `id`. Runs the tasks that waited for it,

@@ -25,6 +25,7 @@ import dev.gamut.replication.raft.message.RaftRole;
 ///     · index varint · term varint · time i64       the entry after which the log starts
 ///     · recovered varint                            from format 2
 ///     · RaftMemberLists                             in format 3, once the members have changed
+///     · members follow u8 · [RaftMemberLists]       in format 4, while a lease is promised
 ///
 /// `recovered` counts how often the replica has recovered lost data. All 64 bits are set if it has
 /// left its group.
@@ -55,6 +56,7 @@ final class LogCompaction {
     private static final int FORMAT = 1;
     private static final int FORMAT_RECOVERED = 2;
     private static final int FORMAT_MEMBERS = 3;
+    private static final int FORMAT_LEASE = 4;
 
     GroupState(HardState state, SnapshotPoint point) {
       this(state, point, 0);
@@ -70,12 +72,15 @@ final class LogCompaction {
 
     Bytes encode() {
       RaftMemberLists members = state.members();
-      int format = members != null ? FORMAT_MEMBERS : recovered == 0 ? FORMAT : FORMAT_RECOVERED;
+      int format = format();
       ByteWriter out = new ByteWriter(56).u8(format);
       state.write(out);
       out.varint(point.index()).varint(point.term()).i64(point.time().value());
       if (format != FORMAT) {
         out.varint(recovered);
+      }
+      if (format == FORMAT_LEASE) {
+        out.bool(members != null);
       }
       if (members != null) {
         members.write(out);
@@ -83,18 +88,28 @@ final class LogCompaction {
       return out.take();
     }
 
+    private int format() {
+      if (state.promisesLease()) {
+        return FORMAT_LEASE;
+      }
+      return state.members() != null ? FORMAT_MEMBERS : recovered == 0 ? FORMAT : FORMAT_RECOVERED;
+    }
+
     static GroupState decode(Bytes bytes) throws MalformedException {
       ByteReader in = new ByteReader(bytes);
       int format = in.u8();
-      if (format < FORMAT || format > FORMAT_MEMBERS) {
+      if (format < FORMAT || format > FORMAT_LEASE) {
         throw new MalformedException("group state format " + format + " is not known here");
       }
       HardState state = HardState.read(in);
       SnapshotPoint point = new SnapshotPoint(in.varint(), in.varint(), new HybridTime(in.i64()));
       long recovered = format == FORMAT ? 0 : in.varint();
-      RaftMemberLists members = format == FORMAT_MEMBERS ? RaftMemberLists.read(in) : null;
+      boolean isPromised = format == FORMAT_LEASE;
+      boolean hasMembers = isPromised ? in.bool() : format == FORMAT_MEMBERS;
+      RaftMemberLists members = hasMembers ? RaftMemberLists.read(in) : null;
       in.finish();
-      return new GroupState(state.withMembers(members), point, recovered);
+      return new GroupState(
+          state.withMembers(members).withLeasePromise(isPromised), point, recovered);
     }
   }
 

@@ -6,9 +6,11 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
+import dev.gamut.io.Clock;
 import dev.gamut.io.Loop;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.TableId;
+import dev.gamut.model.TableSpec;
 import dev.gamut.node.admission.Backpressure;
 import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.storage.Store;
@@ -22,6 +24,20 @@ public interface ReplicaHost {
   NodeId self();
 
   long monotonicNanos();
+
+  /// Makes the next reading of the time a fresh one. It is otherwise cached for an iteration of the
+  /// event loop, and can predate the arrival of a message.
+  default void refreshTime() {}
+
+  /// Returns a fresh reading of [Clock#bootNanos].
+  default long bootNanos() {
+    return Clock.UNAVAILABLE;
+  }
+
+  /// Returns the current settings of the partition's table, or null if there is no such table.
+  default @Nullable TableSpec table() {
+    return null;
+  }
 
   /// Returns when the node started, on the monotonic clock.
   long startedNanos();

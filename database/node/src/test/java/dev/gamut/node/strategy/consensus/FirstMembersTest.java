@@ -97,7 +97,7 @@ final class FirstMembersTest {
     RaftMemberLists lists =
         new RaftMemberLists(
             new RaftMemberLists.Listed(0, 0, first), new RaftMemberLists.Listed(2, 2, lost));
-    HardState state = new HardState(2, null, 1, lists);
+    HardState state = new HardState(2, null, 1).withMembers(lists);
     host.logState(new LogCompaction.GroupState(state, SnapshotPoint.ZERO).encode());
     PartitionDescriptor partition = REMOVING.movedTo(REMOVING.replicas(), NO_MOVE);
     assertEquals(

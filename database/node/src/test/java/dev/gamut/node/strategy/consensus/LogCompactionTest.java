@@ -71,6 +71,11 @@ final class LogCompactionTest {
             + "01ac02",
         hex(third));
     assertEquals(third, LogCompaction.GroupState.decode(third.encode()));
+    LogCompaction.GroupState fourth = first.with(state.withLeasePromise(true));
+    assertEquals("040702ac02c801060000050000000000" + "00" + "00", hex(fourth));
+    assertEquals(fourth, LogCompaction.GroupState.decode(fourth.encode()));
+    LogCompaction.GroupState both = third.with(third.state().withLeasePromise(true));
+    assertEquals(both, LogCompaction.GroupState.decode(both.encode()));
   }
 
   private static String hex(LogCompaction.GroupState kept) {

@@ -14,13 +14,18 @@ import org.jspecify.annotations.Nullable;
 /// changed, the caller stores the member lists separately, so other groups need no extra bytes.
 ///
 /// @param members null while the group has its initial membership
+/// @param promisesLease whether a promise of a lease may be in force; also stored by the caller
 public record HardState(
-    long term, @Nullable NodeId vote, long commit, @Nullable RaftMemberLists members) {
+    long term,
+    @Nullable NodeId vote,
+    long commit,
+    @Nullable RaftMemberLists members,
+    boolean promisesLease) {
   public static final HardState INITIAL = new HardState(0, null, 0);
 
   /// Creates the state of a replica whose group has never changed its membership.
   public HardState(long term, @Nullable NodeId vote, long commit) {
-    this(term, vote, commit, null);
+    this(term, vote, commit, null, false);
   }
 
   public HardState {
@@ -33,7 +38,20 @@ public record HardState(
   }
 
   public HardState withMembers(@Nullable RaftMemberLists lists) {
-    return new HardState(term, vote, commit, lists);
+    return new HardState(term, vote, commit, lists, promisesLease);
+  }
+
+  public HardState withLeasePromise(boolean isPromised) {
+    return new HardState(term, vote, commit, members, isPromised);
+  }
+
+  public HardState withCommit(long index) {
+    return new HardState(term, vote, index, members, promisesLease);
+  }
+
+  /// Returns this state in another term, without a vote.
+  public HardState inTerm(long next) {
+    return new HardState(next, null, commit, members, promisesLease);
   }
 
   /// Serializes the term, vote and commit index, but not the member lists.

@@ -53,6 +53,8 @@ import org.jspecify.annotations.Nullable;
 ///     21  commit request     commit index · needs a snapshot u8; from cluster version 1
 ///     22  commit response    count · entry…
 ///     23  relayed snapshot   a message of kind 10; no term
+///     24  lease request      start i64; from cluster version 1
+///     25  lease grant        the request's start i64
 ///
 /// The optional field of a heartbeat is the first log index to retain. That of the first of several
 /// snapshot chunks is the snapshot's estimated size; only such a chunk can be deferred.
@@ -80,6 +82,8 @@ public final class RaftCodec {
   private static final int COMMIT_REQUEST = 21;
   private static final int COMMIT_RESPONSE = 22;
   private static final int RELAYED_SNAPSHOT = 23;
+  private static final int LEASE_REQUEST = 24;
+  private static final int LEASE_GRANT = 25;
 
   /// The minimum encoded size of an entry in a message: its term, time, kind and payload length.
   private static final int ENTRY_SIZE_MIN = 11;
@@ -120,6 +124,8 @@ public final class RaftCodec {
       case RaftMessage.CommitResponse m ->
           head(out, COMMIT_RESPONSE, m).list(m.entries(), entry -> entry.write(out));
       case TimeoutNow m -> head(out, TIMEOUT_NOW, m);
+      case RaftMessage.LeaseRequest m -> head(out, LEASE_REQUEST, m).i64(m.startNanos());
+      case RaftMessage.LeaseGrant m -> head(out, LEASE_GRANT, m).i64(m.startNanos());
       case Recovery m -> head(out, RECOVERY, m).i64(m.nonce());
       case RecoveryResponse m ->
           head(members(out, m.members()), RECOVERY_RESPONSE, m)
@@ -172,6 +178,8 @@ public final class RaftCodec {
       case SNAPSHOT_CHUNK_RESPONSE -> new InstallSnapshotResponse(term, number(in), number(in));
       case SNAPSHOT_DEFERRED -> new SnapshotDeferred(term, number(in), number(in));
       case TIMEOUT_NOW -> new TimeoutNow(term);
+      case LEASE_REQUEST -> new RaftMessage.LeaseRequest(term, in.i64());
+      case LEASE_GRANT -> new RaftMessage.LeaseGrant(term, in.i64());
       case RECOVERY -> new Recovery(term, in.i64());
       case RECOVERY_RESPONSE ->
           new RecoveryResponse(term, in.i64(), in.bool(), in.bool(), in.bool(), number(in));

@@ -31,6 +31,16 @@ public sealed interface RaftEvent {
     }
   }
 
+  /// Like [ReadRequested], but needs no heartbeat round if the leader holds a lease.
+  ///
+  /// @param bootNanos the node's boot clock, read after the read arrived
+  record LeaseReadRequested(long id, long bootNanos) implements RaftEvent {}
+
+  /// Makes a leader request or extend its lease.
+  ///
+  /// @param bootNanos the time on a monotonic clock that keeps counting during suspension
+  record RenewLease(long bootNanos) implements RaftEvent {}
+
   /// Makes a follower apply its batched committed entries now, because a read is waiting for them.
   record ApplyGathered() implements RaftEvent {}
 

@@ -17,6 +17,7 @@ public sealed interface RaftMessage {
         || this instanceof Heartbeat
         || this instanceof InstallSnapshot
         || this instanceof TimeoutNow
+        || this instanceof LeaseRequest
         || this instanceof LostTailTaken;
   }
 
@@ -162,6 +163,14 @@ public sealed interface RaftMessage {
 
   /// Asks the target of a leadership transfer to start an election immediately (Raft §3.10).
   record TimeoutNow(long term) implements RaftMessage {}
+
+  /// Asks a follower to promise neither to vote nor to campaign for the duration of a lease.
+  ///
+  /// @param startNanos the leader's boot clock before it sent this request
+  record LeaseRequest(long term, long startNanos) implements RaftMessage {}
+
+  /// Reports that a follower has made the promise that a [LeaseRequest] asked for.
+  record LeaseGrant(long term, long startNanos) implements RaftMessage {}
 
   /// Requests a voter's state on behalf of a replica that may have lost acknowledged entries or
   /// votes (Viewstamped Replication Revisited, §4.3).

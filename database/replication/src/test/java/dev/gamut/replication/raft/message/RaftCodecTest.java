@@ -93,8 +93,11 @@ class RaftCodecTest {
               new RaftMessage.InstallSnapshot(7, 3, SnapshotPoint.ZERO, 0, Bytes.utf8("a"), true)),
           new RaftMessage.CommitResponse(7, List.of(ENTRIES.getFirst())));
 
+  private static final List<RaftMessage> LEASES =
+      List.of(new RaftMessage.LeaseRequest(7, 300), new RaftMessage.LeaseGrant(7, -1));
+
   static final List<RaftMessage> ALL =
-      Stream.of(MESSAGES, ABOUT_LOST_ENTRIES, AFTER_CHANGE, List.of(DEFERRED), RELAYED)
+      Stream.of(MESSAGES, ABOUT_LOST_ENTRIES, AFTER_CHANGE, List.of(DEFERRED), RELAYED, LEASES)
           .flatMap(List::stream)
           .toList();
 
@@ -122,6 +125,13 @@ class RaftCodecTest {
         RELAYED.stream().map(message -> write(message).toHex()).toList());
     Bytes reversed = write(new RaftMessage.CommitResponse(7, ENTRIES.reversed()));
     assertThrows(MalformedException.class, () -> read(reversed));
+  }
+
+  @Test
+  void leasesKeepTheirFormat() {
+    assertEquals(
+        List.of("18072c01000000000000", "1907ffffffffffffffff"),
+        LEASES.stream().map(message -> write(message).toHex()).toList());
   }
 
   @Test
