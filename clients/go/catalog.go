@@ -16,7 +16,8 @@ import (
 
 const tablesPath = "/v1/tables"
 
-// TableOptions are options of `gamut table create` in camel case, such as "strategy".
+// TableOptions are options of `gamut table create` in camel case, such as "strategy", "home",
+// "reads" and "changeValues".
 type TableOptions map[string]any
 
 // TableInfo is the definition of a table.
@@ -124,6 +125,7 @@ var (
 	// omittedOptions has the values that the description of a table omits.
 	omittedOptions = map[string]any{
 		"ttl": "never", "changes": "never", "maxValueSize": "1MiB", "whenOverloaded": "none", "defaultLevel": "table",
+		"changeValues": "old-and-new", "home": "none", "reads": "quorum",
 	}
 	storedWords = map[string]string{"reject": "refuse", "continue": "go-on", "never": "0", "false": ""}
 	amountForm  = regexp.MustCompile(`^([0-9]+) *(ms|s|m|h|d|kib|mib)$`)

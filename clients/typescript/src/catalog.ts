@@ -8,6 +8,12 @@ export interface TableOptions {
   /** Returns an existing table unchanged, and logs a warning if its options differ. */
   existOk?: boolean;
   signal?: AbortSignal;
+  /** The site in which the table's leaders are whenever it is available, or `none`. */
+  home?: string | undefined;
+  /** `lease` serves linearizable reads without a round trip, and assumes bounded clock drift. */
+  reads?: "quorum" | "lease" | undefined;
+  /** The values that the change feed stores with each write. */
+  changeValues?: "old-and-new" | "new" | undefined;
   [option: string]: unknown;
 }
 
@@ -29,6 +35,9 @@ const DEFAULTS: Record<string, unknown> = {
   maxValueSize: "1MiB",
   whenOverloaded: "none",
   defaultLevel: "table",
+  changeValues: "old-and-new",
+  home: "none",
+  reads: "quorum",
   sloppy: false,
   conditionalOnly: false,
 };

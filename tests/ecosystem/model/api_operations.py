@@ -17,6 +17,7 @@ from .documents import canonical, fail_if, index_entries, loads, reject_if
 from .patterns import AnyOrder, Json, OneOf, Pattern, require
 
 UNIT_MILLIS = {"h": 3_600_000, "d": 86_400_000}
+OMITTED = [("home", "none"), ("reads", "quorum"), ("changeValues", "old-and-new")]
 
 
 @dataclass
@@ -32,7 +33,7 @@ class Each(Pattern):
 
 def in_millis(options):
     """Returns table options in the form in which a node reports them."""
-    found = dict(options)
+    found = {name: value for name, value in options.items() if (name, value) not in OMITTED}
     for name in options.keys() & {"ttl", "changes"}:
         text = found.pop(name)
         found[f"{name}Millis"] = int(text[:-1]) * UNIT_MILLIS[text[-1]]
@@ -121,6 +122,7 @@ def commit(db, parts):
 def create(db, table, options):
     """Creates a table, unless it needs more than one node."""
     reject_if("syncReplicas" in options or options.get("replicas", 1) > 1)
+    reject_if(options.get("home", "none") != "none")  # The node has no site.
     database.create_table(db, table, options)
 
 

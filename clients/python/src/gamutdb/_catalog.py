@@ -29,6 +29,9 @@ _DEFAULTS = {
     "maxValueSize": "1MiB",
     "whenOverloaded": "none",
     "defaultLevel": "table",
+    "changeValues": "old-and-new",
+    "home": "none",
+    "reads": "quorum",
 }
 
 

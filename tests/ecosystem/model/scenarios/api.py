@@ -25,6 +25,10 @@ DEFINITIONS = [
         {"readQuorum": 1, "writeQuorum": 1},
     ),
     ({"strategy": "leaderless", "conditionalOnly": True}, {"replicas": 1}),
+    (
+        {"reads": "lease", "changes": "1d", "changeValues": "new"},
+        {"reads": "quorum", "changeValues": "old-and-new", "home": "none"},
+    ),
 ]
 
 
@@ -172,6 +176,7 @@ def table_options(g):
     table = g.table("options")
     for options in ({"replicas": 2}, {"strategy": "single-leader", "syncReplicas": 1}):
         g.call("create", table=table, options=options)
+    g.call("create", table=table, options={"home": "nowhere"})
     for options, changes in DEFINITIONS:
         g.call("create", table=table, options=options | {"partitions": 1})
         g.call("list_tables", prefix=g.prefix)

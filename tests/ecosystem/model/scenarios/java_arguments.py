@@ -21,11 +21,12 @@ ONE_NODE = [
     LEADER | {"acknowledge": "sync", "whenTooFew": "go-on", "defaultLevel": LEVELS[-1]},
     LEADERLESS | {"replicas": 1, "sloppy": True, "conflict": "add-wins"},
     LEADERLESS | {"conditionalOnly": True},
+    {"reads": "lease", "changes": "1h", "changeValues": "new"},
 ]
 SEVERAL_NODES = [
     {"strategy": "multi-leader", "replicas": 4, "conflict": "last-writer-wins"},
     LEADER | {"replicas": 5, "syncReplicas": 3, "whenTooFew": "go-on"},
-    LEADER | {"acknowledge": "async"},
+    LEADER | {"acknowledge": "async", "home": "eu"},
     LEADERLESS | {"replicas": 5, "readQuorum": 2, "writeQuorum": 4, "conflict": "siblings"},
     LEADERLESS | {"readQuorum": 1, "conflict": "counter"},
     *(LEADERLESS | {"defaultLevel": level} for level in LEVELS),

@@ -52,7 +52,8 @@ public final class TableOptions {
           ValueType.TEXT,
           "SITE",
           "none",
-          "The home site, or none. The table's leaders are in this site whenever it is available.",
+          "The home site, or none. The table's leaders, and those of its global indexes, are in"
+              + " this site whenever it is available.",
           HAVING_LEADERS);
 
   /// How leaders confirm linearizable reads: `lease`, or null for a round trip to a majority.

@@ -267,6 +267,27 @@ public record TableSpec(
     return TableOptions.CHANGES.set(this, TableOption.text(kept));
   }
 
+  /// Returns a copy of this definition whose change feed stores or omits the value that each write
+  /// replaced. Omitting old values makes writes faster. By default, they are stored.
+  public TableSpec withOldValues(boolean areStored) {
+    return TableOptions.CHANGE_VALUES.set(this, areStored ? "old-and-new" : "new");
+  }
+
+  /// Returns a copy of this consensus or single-leader definition with a home site. The table's
+  /// leaders, and those of its global indexes, are in that site whenever it is available.
+  ///
+  /// @param site the site of at least one node, or `none` to remove the home site
+  public TableSpec withHome(String site) {
+    return TableOptions.HOME.set(this, Invariant.requireGiven(site, "site"));
+  }
+
+  /// Returns a copy of this consensus or single-leader definition with lease reads on or off. With
+  /// a lease, a leader serves linearizable reads without a round trip. That assumes bounded clock
+  /// drift and delays a failover (see [TableOptions#READS]), so it is off by default.
+  public TableSpec withLeaseReads(boolean isOn) {
+    return TableOptions.READS.set(this, isOn ? "lease" : "quorum");
+  }
+
   /// Returns a copy of this definition with a default consistency level for reads.
   ///
   /// @throws IllegalArgumentException if the table's strategy does not support the level

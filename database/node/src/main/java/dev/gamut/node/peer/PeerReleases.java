@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Rejects the catalog changes that the cluster version does not allow. Each loop has its own.
 public final class PeerReleases {
+  private static final Set<String> OPTIONS_SINCE_0_6 =
+      Set.of(
+          TableOptions.HOME.name(), TableOptions.READS.name(), TableOptions.CHANGE_VALUES.name());
+
   private ClusterVersion clusterVersion = ClusterVersion.V0_5;
 
   /// Takes the cluster version from a catalog that this node has applied.
@@ -42,6 +46,13 @@ public final class PeerReleases {
             "this node does not support the table option '"
                 + option
                 + "': upgrade all nodes first");
+      }
+      if (OPTIONS_SINCE_0_6.contains(option) && !clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+        return Result.Refused.of(
+            Result.Reason.BAD_REQUEST,
+            "the table option '"
+                + option
+                + "' requires release 0.6.0 on every node: upgrade all nodes first");
       }
     }
     return null;

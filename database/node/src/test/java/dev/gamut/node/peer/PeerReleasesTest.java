@@ -70,6 +70,22 @@ final class PeerReleasesTest {
     assertNull(releases.check(change));
   }
 
+  @Test
+  void theTableOptionsOfANewReleaseRequireItsClusterVersion() {
+    PeerReleases releases = new PeerReleases();
+    TableSpec plain = TableSpec.consensus("t").forNodes(3);
+    List<CatalogChange> changes =
+        List.of(
+            new CatalogChange.CreateTable(plain.withHome("eu")),
+            new CatalogChange.MigrateTable(plain.withLeaseReads(true)),
+            new CatalogChange.CreateTable(plain.withOldValues(false)),
+            new CatalogChange.AlterTable("t", TableAlteration.parse(Map.of("home", "none"))));
+    changes.forEach(each -> assertTrue(refusal(releases.check(each)).contains("release 0.6.0")));
+    releases.follow(
+        Catalog.first(new UUID(1, 2), List.of()).withClusterVersion(1, ClusterVersion.V0_6));
+    changes.forEach(each -> assertNull(releases.check(each)));
+  }
+
   private static String refusal(@Nullable Result result) {
     return assertInstanceOf(Result.Refused.class, result).message();
   }

@@ -183,6 +183,12 @@ final class ContractAdministrator {
   }
 
   private Map<String, String> alteration() {
+    if (table.current.hasLeaders() && variants.chance(0.5)) {
+      Map<String, String> home = TableOptionsGenerator.home(table.target.sites(), draws);
+      if (!home.isEmpty()) {
+        return home;
+      }
+    }
     if (table.settings.ttlMillis() > 0) {
       return Map.of("ttl", table.current.ttlMillis() > 0 ? "never" : "3s");
     }

@@ -88,6 +88,9 @@ public final class ContractLoadGenerator {
           && draws.chance(0.7)) {
         settings = settings.with(Map.of("syncReplicas", "" + settings.majority()));
       }
+      if (target.hasAllVariants() && settings.hasLeaders() && draws.chance(0.4)) {
+        settings = settings.with(TableOptionsGenerator.home(target.sites(), draws));
+      }
       ScratchTable table =
           new ScratchTable(plan.prefix() + i, settings, verbs, target, schedule.originNanos());
       tables.put(table, new ContractAdministrator(table, draws.split()));

@@ -139,6 +139,14 @@ final class TableOptionsGenerator {
         letter + draws.between(15, 39) + (partitions > 2 ? "," + letter + "5" : ""));
   }
 
+  /// Draws a home site, or its removal. Returns no option for a cluster without sites.
+  static Map<String, String> home(Map<String, String> sites, ContractRandomChoices draws) {
+    List<String> names = sites.values().stream().filter(site -> !site.isEmpty()).toList();
+    return names.isEmpty()
+        ? Map.of()
+        : Map.of("home", draws.chance(0.2) ? "none" : draws.pick(names));
+  }
+
   static Map<String, String> quorums(int replicas, ContractRandomChoices draws) {
     long write = draws.between(1, replicas);
     long read = draws.chance(0.5) ? replicas - write + 1 : draws.between(1, replicas);

@@ -34,6 +34,9 @@ public record ContractTableSettings(Map<String, String> options) {
     all.putAll(changes);
     all.keySet().removeAll(List.of(Request.CANCEL_AFTER, Request.FORCE));
     all.values().removeIf("false"::equals);
+    if (!new ContractTableSettings(all).hasLeaders()) {
+      all.keySet().removeAll(List.of("home", "reads"));
+    }
     return new ContractTableSettings(all);
   }
 
@@ -43,6 +46,11 @@ public record ContractTableSettings(Map<String, String> options) {
 
   public boolean isOrdered() {
     return !strategy().equals("leaderless") && !isMultiLeader();
+  }
+
+  /// Returns whether the table's partitions elect leaders.
+  public boolean hasLeaders() {
+    return isOrdered() && !isLocal();
   }
 
   public boolean isMultiLeader() {

@@ -55,6 +55,9 @@ final class Definitions {
           text.equals("go-on") ? spec.with(orContinue(spec.acknowledgement())) : spec;
       case "ttl" -> spec.withTtl(TimeToLive.parse(text));
       case "changes" -> spec.withChanges(TimeToLive.parse(text));
+      case "changeValues" -> spec.withOldValues(!text.equals("new"));
+      case "home" -> spec.withHome(text);
+      case "reads" -> spec.withLeaseReads(text.equals("lease"));
       case "defaultLevel" -> spec.with(Options.level(text));
       case "whenOverloaded" -> spec.with(degradation(text));
       default -> TableOptions.named(option).set(spec, text);

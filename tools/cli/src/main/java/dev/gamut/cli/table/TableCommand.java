@@ -314,7 +314,7 @@ public final class TableCommand implements Runnable {
           .paramLabel(option.values())
           .arity(isSwitch ? "0" : "1")
           .type(isSwitch ? Boolean.class : String.class)
-          .description(option.explanation(isNew))
+          .description(option.explanation(isNew).replace("%", "%%"))
           .build();
     }
 
