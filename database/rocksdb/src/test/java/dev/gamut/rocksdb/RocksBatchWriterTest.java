@@ -12,7 +12,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 final class RocksBatchWriterTest {
@@ -46,15 +48,32 @@ final class RocksBatchWriterTest {
   }
 
   @Test
+  void aSerializedBatchEqualsOneThatRocksDbBuilds() throws Exception {
+    RocksDB.loadLibrary();
+    Batch batch =
+        new Batch()
+            .put(A, Bytes.wrap(new byte[300]))
+            .put(B, Bytes.EMPTY)
+            .delete(C)
+            .deleteRange(B, A)
+            .deleteRange(A, C);
+    try (WriteBatch built = new WriteBatch()) {
+      assertArrayEquals(
+          RocksBatchWriter.fill(built, batch).data(), RocksBatchWriter.serialize(batch, 16));
+    }
+  }
+
+  @Test
   void aRejectedBatchIsNotWrittenWithTheNextOne() throws Exception {
+    Bytes padding = Bytes.wrap(new byte[RocksBatchWriter.SERIALIZED_BYTES_MAX]);
     try (RocksStore store = subject.open(RocksConfig.small());
         RocksBatchWriter batch = new RocksBatchWriter();
         WriteOptions valid = new WriteOptions().setDisableWAL(true);
         WriteOptions invalid = new WriteOptions().setDisableWAL(true).setSync(true)) {
       assertThrows(
           RocksDBException.class,
-          () -> batch.write(store.database(), invalid, new Batch().put(A, A)));
-      batch.write(store.database(), valid, new Batch().put(B, B));
+          () -> batch.write(store.database(), invalid, new Batch().put(A, A).put(C, padding)));
+      batch.write(store.database(), valid, new Batch().put(B, B).put(C, padding));
       assertNull(store.database().get(A.toByteArray()));
       assertArrayEquals(B.toByteArray(), store.database().get(B.toByteArray()));
     }
