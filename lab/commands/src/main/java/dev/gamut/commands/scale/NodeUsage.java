@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -41,6 +42,15 @@ final class NodeUsage {
       seconds -= threads.secondsSince(ThreadCpu.NONE).getOrDefault(Role.JIT, 0.0);
     }
     return seconds;
+  }
+
+  /// Returns the CPU time that each thread of the nodes has used so far.
+  ThreadCpu threads() throws IOException {
+    List<Long> processes = new ArrayList<>();
+    for (LocalNode node : cluster.nodes()) {
+      processes.add(pid(node));
+    }
+    return ThreadCpu.read(processes);
   }
 
   /// Returns the CPU time of the commands that this process has run to completion.

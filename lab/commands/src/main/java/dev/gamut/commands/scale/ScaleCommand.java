@@ -51,6 +51,7 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  gamut lab scale-test",
       "  gamut lab scale-test --strategy consensus,leaderless --steps rebuild",
+      "  gamut lab scale-test --steps steady",
       "  gamut lab scale-test --items 1000000 --memory 400 --output json",
       "",
       "Exit codes: 0 passed; 1 a step failed or exceeded a limit; 2 usage; 4 the nodes did not"
@@ -86,8 +87,8 @@ public final class ScaleCommand implements Callable<Integer> {
       paramLabel = "NAME",
       split = ",",
       description =
-          "Run only these steps: load (always runs), get, count, backup, restore, index, convert,"
-              + " archive, reclaim, rebuild. Default: all.")
+          "Run only these steps: load (always runs), get, steady, count, backup, restore, index,"
+              + " convert, archive, reclaim, rebuild. Default: all.")
   private List<String> steps = List.of();
 
   @Option(

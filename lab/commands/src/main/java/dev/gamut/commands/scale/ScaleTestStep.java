@@ -4,6 +4,7 @@ package dev.gamut.commands.scale;
 enum ScaleTestStep {
   LOAD,
   GET,
+  STEADY,
   COUNT,
   BACKUP,
   RESTORE,

@@ -42,6 +42,9 @@ final class TableJobMeasurement {
       throws IOException, InterruptedException {
     testbed.createTable(table, strategy);
     load();
+    if (steps.contains(ScaleTestStep.STEADY)) {
+      new SteadyStateMeasurement(testbed, report, table, items).run();
+    }
     if (steps.contains(ScaleTestStep.COUNT)) {
       measure(ScaleTestStep.COUNT, () -> requireCount(table));
     }
