@@ -18,12 +18,16 @@ const (
 // ChangeEvent is a change to one item.
 type ChangeEvent struct {
 	Key Key
-	// Before is nil if the item was created. After is nil if it was deleted or has expired.
+	// Before is nil if the item was created, or if BeforeOmitted is set. After is nil if the item
+	// was deleted or has expired.
 	Before, After *Item
 	Version       string
 	Time          time.Time
 	// Position is where to resume after this change.
 	Position string
+	// BeforeOmitted reports that the feed did not store the old value, so it is unknown whether the
+	// item existed.
+	BeforeOmitted bool
 }
 
 // ChangePage contains changes in feed order. The reader has caught up if there are none.
@@ -54,11 +58,12 @@ func (t *Table) pollChanges(ctx context.Context, from, partition string, wait, t
 		// A retry would skip the changes that were made during the lost attempt.
 		wait = 0
 	}
-	target := withQuery(t.path+"/changes", "from", from, "partition", partition, "waitMillis", millis(wait))
+	target := withQuery(t.path+"/changes", "from", from, "partition", partition, "waitMillis", millis(wait), "allowOmittedBefore", "true")
 	var found struct {
 		Changes []struct {
 			keyJSON
 			Before, After     *itemJSON
+			BeforeOmitted     bool
 			Version, Position string
 			Time              time.Time
 		}
@@ -71,7 +76,7 @@ func (t *Table) pollChanges(ctx context.Context, from, partition string, wait, t
 	page := ChangePage{Position: found.Position}
 	for _, c := range found.Changes {
 		key := c.key()
-		page.Changes = append(page.Changes, ChangeEvent{key, c.Before.item(key), c.After.item(key), c.Version, c.Time, c.Position})
+		page.Changes = append(page.Changes, ChangeEvent{key, c.Before.item(key), c.After.item(key), c.Version, c.Time, c.Position, c.BeforeOmitted})
 	}
 	return page, nil
 }

@@ -94,7 +94,7 @@ type WrittenJson = Partial<Changed> & {
   sums?: { field: FieldPath; number: Numeric }[];
   item?: ItemJson | null;
 };
-type EventJson = KeyJson & { before?: ItemJson; after?: ItemJson } & Record<
+type EventJson = KeyJson & { before?: ItemJson; beforeOmitted?: true; after?: ItemJson } & Record<
     "version" | "time" | "position",
     string
   >;
@@ -407,7 +407,8 @@ export class Table<T = unknown> {
     waitMillis: number,
     { partition, signal }: FeedOptions,
   ): Promise<ChangePage<T>> {
-    const path = target(`${this.path}/changes`, { from: start, waitMillis, partition });
+    const query = { from: start, waitMillis, partition, allowOmittedBefore: "true" };
+    const path = target(`${this.path}/changes`, query);
     const waitUntil = performance.now() + waitMillis;
     const response = await this.cluster.send({
       method: "GET",
@@ -547,6 +548,7 @@ function parseChange<T>(change: EventJson): ChangeEvent<T> {
   const event = {
     key,
     before: change.before && parseItem(key, change.before),
+    ...(change.beforeOmitted && { beforeOmitted: true }),
     after: change.after && parseItem(key, change.after),
     version: change.version,
     time: new Date(change.time),

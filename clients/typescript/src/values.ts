@@ -130,6 +130,8 @@ export interface ChangeEvent<T> {
    */
   readonly keyBytes?: [Buffer, Buffer];
   before?: Item<T>;
+  /** Set if the feed did not store the old value, so it is unknown whether the item existed. */
+  beforeOmitted?: true;
   after?: Item<T>;
   version: string;
   time: Date;

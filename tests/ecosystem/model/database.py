@@ -198,6 +198,8 @@ class Table:
                 name: each and value_pattern(each.value)
                 for name, each in (("before", before), ("after", sibling))
             }
+            if self.options.get("changeValues") == "new":
+                values["before"] = "omitted"
             self.events.append({"key": key, **values, "version": version, "time": Time()})
         return version
 

@@ -349,6 +349,7 @@ class TableOperations:
         self, start: str, wait: float, partition: int | None
     ) -> Operation[ChangePage]:
         query = present(**{"from": start}, waitMillis=int(wait * 1000), partition=partition)
+        query["allowOmittedBefore"] = "true"
         request = Request("GET", _target(f"{self._path}/changes", query))
         request.wait_until = monotonic() + wait
         page = self._cluster.loads((yield from self._cluster.send(request)).body)

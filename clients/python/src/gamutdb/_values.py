@@ -226,6 +226,8 @@ class ChangeEvent(Generic[V]):
     position: str
     lock: Fence | None = field(default=None, compare=False, repr=False)
     """In a consumer's handler, the lock of the change's partition, for `fenced_by`."""
+    before_omitted: bool = False
+    """The feed did not store the old value: `before` is None whether or not the item existed."""
 
     @property
     def key_bytes(self) -> tuple[bytes, bytes]:
@@ -389,4 +391,5 @@ def parse_change(json: Mapping[str, Any]) -> ChangeEvent:
         json["version"],
         datetime.fromisoformat(json["time"]),
         json["position"],
+        before_omitted=json.get("beforeOmitted", False),
     )

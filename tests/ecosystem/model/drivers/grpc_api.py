@@ -286,7 +286,7 @@ class GrpcDriver(WireDriver):
 
     def watch(self, start, **feed):
         feed["from"] = None if start == "now" and coin() else start
-        return closing(self.stream("WatchChanges", **feed))
+        return closing(self.stream("WatchChanges", allow_omitted_before=True, **feed))
 
     def read_changes(self, start, wait_ms=None, **feed):
         changes = []

@@ -178,7 +178,7 @@ def rows_of(page):
 def event_of(change):
     return {
         "key": key_of(change),
-        "before": value_of(change.before),
+        "before": "omitted" if change.before_omitted else value_of(change.before),
         "after": value_of(change.after),
         "version": change.version,
         "time": change.time_millis,

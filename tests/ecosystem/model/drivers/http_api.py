@@ -308,6 +308,7 @@ class HttpDriver(WireDriver):
 
     def read_changes(self, start, wait_ms=None, **feed):
         changes = []
+        feed["allowOmittedBefore"] = "true"
         while True:
             query = {"from": None if start == "now" and coin() else start, "waitMillis": wait_ms}
             page = self.send("followChanges", **query, **feed)
@@ -319,6 +320,7 @@ class HttpDriver(WireDriver):
     def follow_changes(self, start, count, **feed):
         """Reconnects once, as a browser does."""
         changes, headers = [], {"accept": "text/event-stream"}
+        feed["allowOmittedBefore"] = "true"
         for total in sorted({random.randint(1, count), count}):
             with closing(self.connection):
                 events = self.send("followChanges", None, headers, **{"from": start}, **feed)

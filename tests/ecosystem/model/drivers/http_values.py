@@ -196,6 +196,7 @@ def written(key, body):
 
 def event_of(body):
     event = {name: body.get(name) and value_of(body[name]) for name in ("before", "after")}
+    event |= {"before": "omitted"} if body.get("beforeOmitted") else {}
     event |= {name: body[name] for name in ("version", "position")}
     return event | {"key": key_of(body), "time": millis(body["time"])}
 

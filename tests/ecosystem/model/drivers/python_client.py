@@ -132,7 +132,7 @@ def millis(time):
 def event_of(event):
     return {
         "key": key_of(event),
-        "before": event.before and value_of(event.before),
+        "before": "omitted" if event.before_omitted else event.before and value_of(event.before),
         "after": event.after and value_of(event.after),
         "version": event.version,
         "time": millis(event.time),

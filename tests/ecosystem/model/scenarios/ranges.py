@@ -111,6 +111,19 @@ def resume_feed(g):
 
 
 @scenario()
+def read_feed_without_old_values(g):
+    table, options = g.table("new-values"), {"partitions": 1, "changes": "1d"}
+    g.observe("create_table", table=table, options=options | {"changeValues": "new"})
+    key = g.new_key()
+    for _ in range(2):
+        g.call("put", table=table, key=key, value=g.value())
+        g.call("delete", table=table, key=g.maybe(g.new_key()) or key)
+    g.call("read_changes", table=table, start="start")
+    g.call("follow_changes", table=table, start="start", count=len(g.db.tables[table].events))
+    g.call("drop_table", table=table)
+
+
+@scenario()
 def resume_feed_of_dropped_table(g):
     table, options = g.table("recreated"), {"partitions": 1, "changes": "1d"}
     g.call("create_table", table=table, options=options)

@@ -143,8 +143,12 @@ func itemOf(item *gamutdb.Item) any {
 }
 
 func eventOf(event gamutdb.ChangeEvent) any {
+	var before any = "omitted"
+	if !event.BeforeOmitted {
+		before = onlyValueOf(event.Before)
+	}
 	return object{
-		"key": keyOf(event.Key), "before": onlyValueOf(event.Before), "after": onlyValueOf(event.After),
+		"key": keyOf(event.Key), "before": before, "after": onlyValueOf(event.After),
 		"version": event.Version, "time": event.Time.UnixMilli(), "position": event.Position,
 	}
 }

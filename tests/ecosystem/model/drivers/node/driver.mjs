@@ -145,7 +145,7 @@ function eventOf(event) {
   const { before, after, version, time, position } = event;
   return {
     key: keyOf(event),
-    before: valueOf(before),
+    before: event.beforeOmitted ? "omitted" : valueOf(before),
     after: valueOf(after),
     version,
     time: +time,

@@ -84,12 +84,29 @@ public final class ChangeEvent {
     return value().map(Codec.json(type)::decode);
   }
 
+  /// Returns whether the feed did not store the old value, because the table had `--change-values
+  /// new` at the time. It is then unknown whether the item existed. An expiration always has its
+  /// old value.
+  public boolean isBeforeOmitted() {
+    return change.isBeforeOmitted();
+  }
+
   /// Returns the value before the change, or empty if the item did not exist. If the key had
-  /// siblings, this is the latest one; see [#siblingsBefore], which also describes when old values
-  /// are omitted.
+  /// siblings, this is the latest one; see [#siblingsBefore], which also describes a size limit.
+  ///
+  /// @throws IllegalStateException if [#isBeforeOmitted]
   public Optional<Value> before() {
-    Item before = change.before();
+    Item before = storedBefore();
     return value(before == null ? null : before.latest());
+  }
+
+  private @Nullable Item storedBefore() {
+    if (isBeforeOmitted()) {
+      throw new IllegalStateException(
+          "the change feed did not store the old value: check isBeforeOmitted() first, or alter"
+              + " the table to --change-values old-and-new for later changes");
+    }
+    return change.before();
   }
 
   private static Optional<Value> value(@Nullable Item item) {
@@ -126,8 +143,10 @@ public final class ChangeEvent {
 
   /// Returns the values of the key before the change. If the old and new siblings together reach
   /// about 4 MiB, returns only the latest old value, or none if that is still too large.
+  ///
+  /// @throws IllegalStateException if [#isBeforeOmitted]
   public List<Item.Sibling> siblingsBefore() {
-    return new ReadResult(change.before(), null).siblings();
+    return new ReadResult(storedBefore(), null).siblings();
   }
 
   /// Returns the item's expiration time, or empty if it never expires or no longer exists.

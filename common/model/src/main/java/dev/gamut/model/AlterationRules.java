@@ -26,11 +26,13 @@ public final class AlterationRules {
     if (tooMany != null) {
       throw new IllegalArgumentException(tooMany);
     }
-    Invariant.require(
-        changed.changesMillis() > 0 || !hasAsynchronousIndex(catalog, table),
-        "the global indexes of '%s' require its change feed: drop them first",
-        table.name());
-    String fault = synchronousIndexFault(catalog, table, changed);
+    String fault =
+        hasAsynchronousIndex(catalog, table)
+            ? FollowedTables.globalIndexFault(table.name(), changed)
+            : null;
+    if (fault == null) {
+      fault = synchronousIndexFault(catalog, table, changed);
+    }
     if (fault != null) {
       throw new IllegalArgumentException(fault);
     }

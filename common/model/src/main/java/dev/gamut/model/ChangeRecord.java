@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// What one entry of a partition's log changed, as the table's change feed keeps it. Immutable.
 ///
 /// Format 1: `format u8 = 1 · time i64 · changes LEB128 · (place bytes · before bytes · after
-/// bytes)…`, the last two as [Item], or empty for nothing. Behind 1, the format is a set of flags:
+/// bytes)…`, the last two as [Item], or empty for nothing. An old item without siblings is
+/// [ItemChange#OMITTED]. Behind 1, the format is a set of flags:
 ///
 /// - 1: more records of the entry follow: a transaction may change more than a frame takes.
 /// - 2: a [Frontier] comes before the time.
@@ -39,9 +40,29 @@ public record ChangeRecord(
 
   /// What became of one key.
   ///
-  /// @param before what it held; null for nothing
+  /// @param before what it held; null for nothing, and [#OMITTED] if the feed did not store it
   /// @param after what it holds from then on; null for nothing
   public record ItemChange(Bytes encodedKey, @Nullable Item before, @Nullable Item after) {
+    /// Stands for an old item that was not stored. The key may or may not have had one.
+    public static final Item OMITTED = Item.NOTHING;
+
+    /// Returns whether the old item of a change is [#OMITTED].
+    public static boolean isOmitted(@Nullable Item before) {
+      return before != null && before.siblings().isEmpty();
+    }
+
+    /// Returns this change as a feed of new values stores it. An expiration retains its old item,
+    /// by whose deadline consumers distinguish it from a delete.
+    ///
+    /// @param time the time of the change
+    public ItemChange withoutOldValue(HybridTime time) {
+      boolean isExpiry =
+          before != null
+              && before.deadlineMillis() <= time.millis()
+              && (after == null || after.live().isEmpty());
+      return isExpiry ? this : new ItemChange(encodedKey, OMITTED, after);
+    }
+
     public long sizeBytes() {
       return encodedKey.length() + size(before) + size(after);
     }
@@ -85,7 +106,8 @@ public record ChangeRecord(
     List<ItemChange> shorter = new ArrayList<>();
     for (ItemChange change : changes) {
       Item before = change.before();
-      Item kept = keepsLatest && before != null ? before.latest() : null;
+      boolean isKept = keepsLatest || ItemChange.isOmitted(before);
+      Item kept = isKept && before != null ? before.latest() : null;
       shorter.add(new ItemChange(change.encodedKey(), kept, change.after()));
     }
     return new ChangeRecord(time, shorter, hasMore, seen);

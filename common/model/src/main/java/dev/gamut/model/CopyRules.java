@@ -55,9 +55,7 @@ public final class CopyRules {
           "a %s table does not support global indexes: drop the global indexes of '%s' first",
           wanted.strategy().label(), name);
     }
-    return wanted.changesMillis() == 0
-        ? "the global indexes of '" + name + "' require its change feed: drop them first"
-        : null;
+    return FollowedTables.globalIndexFault(name, wanted);
   }
 
   /// Returns why a migration that was planned for a table must not start, or null. Planning can

@@ -18,6 +18,22 @@ public final class FollowedTables {
         && table.partitionBy() == PartitionBy.HASH;
   }
 
+  /// Returns whether a table's change feed, if it has one, stores only the new values.
+  public static boolean omitsOldValues(TableSpec table) {
+    return TableOptions.CHANGE_VALUES.of(table) != null;
+  }
+
+  /// Returns why a table cannot have the definition while it has asynchronous global indexes, which
+  /// follow its feed and find their outdated entries by the old values; null if it can.
+  static @Nullable String globalIndexFault(String table, TableSpec wanted) {
+    if (wanted.changesMillis() > 0 && !omitsOldValues(wanted)) {
+      return null;
+    }
+    return Text.format(
+        "the global indexes of '%s' require %s: drop them first",
+        table, wanted.changesMillis() == 0 ? "its change feed" : "old values in its change feed");
+  }
+
   /// Why there are no changes of a table, in words; null when it keeps them.
   public static @Nullable String fault(TableSpec table) {
     return table.changesMillis() > 0

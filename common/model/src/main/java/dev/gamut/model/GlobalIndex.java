@@ -95,6 +95,11 @@ public record GlobalIndex(TableId of, IndexSpec index) {
         fault == null,
         "a global index, unlike a local index, requires the table's change feed: %s",
         String.valueOf(fault));
+    Invariant.require(
+        !FollowedTables.omitsOldValues(spec),
+        "a global index, unlike a local index, requires old values in the table's change feed:"
+            + " store them with `gamut table alter %s --change-values old-and-new`",
+        spec.name());
     ByteWriter out = new ByteWriter(64).varint(table.id().value());
     index.write(out);
     TableSpec rows = emptyTableFor(table, index, nodes);

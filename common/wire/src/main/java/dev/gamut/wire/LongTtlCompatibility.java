@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// reject them as malformed. See [dev.gamut.model.Value#hasLongTtl].
 public final class LongTtlCompatibility {
   /// The bit of [Envelope#use] by which a client declares that it can read TTLs above ten years.
+  /// [OmittedValueCompatibility] relies on it too.
   public static final long READABLE = 1L << 30;
 
   private LongTtlCompatibility() {}

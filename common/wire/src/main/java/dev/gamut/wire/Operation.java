@@ -3,6 +3,7 @@ package dev.gamut.wire;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -33,7 +34,7 @@ public sealed interface Operation
         Operation.MigrationOperation,
         Operation.KeepChanges {
   /// The highest operation number in the wire format of this release.
-  int LAST_NUMBER = 76;
+  int LAST_NUMBER = 77;
 
   /// The highest operation number in the wire format of release 0.5.0. Operations with higher
   /// numbers require a higher cluster version.
@@ -637,7 +638,17 @@ public sealed interface Operation
   ///
   /// @param forMillis the retention period; 0 to retain no changes
   /// @param isKeysOnly whether only the keys are recorded, for backups
-  record KeepChanges(long forMillis, boolean isKeysOnly) implements Operation {}
+  /// @param omitsOldValues whether only the new values are recorded; from cluster version 0.6
+  record KeepChanges(long forMillis, boolean isKeysOnly, boolean omitsOldValues)
+      implements Operation {
+    public KeepChanges {
+      Invariant.require(!isKeysOnly || !omitsOldValues, "a feed of keys has no new values");
+    }
+
+    public KeepChanges(long forMillis, boolean isKeysOnly) {
+      this(forMillis, isKeysOnly, false);
+    }
+  }
 
   /// A request to the lock service, which uses the single partition of
   /// [dev.gamut.model.lock.LocksTable].

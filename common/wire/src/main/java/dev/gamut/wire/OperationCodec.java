@@ -153,7 +153,8 @@ final class OperationCodec {
       case Operation.Scan scan -> writeScan(scan, out);
       case Operation.Query query -> writeQuery(query, out);
       case Operation.ReadChanges changes -> writeChanges(changes, out.u8(41));
-      case Operation.KeepChanges of -> out.u8(of.isKeysOnly() ? 60 : 42).varint(of.forMillis());
+      case Operation.KeepChanges of ->
+          out.u8(of.isKeysOnly() ? 60 : of.omitsOldValues() ? 77 : 42).varint(of.forMillis());
       case FindFormerWrite of -> of.writeTo(out);
       case FindLatestWrite of -> of.writeTo(out);
       case ReadViewChanges of -> of.writeFields(out.u8(ReadViewChanges.NUMBER));
@@ -453,7 +454,7 @@ final class OperationCodec {
       }
       case 40 -> new CatalogChange.ResizePartition(readPartition(in), readNode(in));
       case 41 -> readChanges(in);
-      case 42, 60 -> new Operation.KeepChanges(notNegative(in), kind == 60);
+      case 42, 60, 77 -> new Operation.KeepChanges(notNegative(in), kind == 60, kind == 77);
       case 43 -> createIndex(in, IndexSpec.Scope.GLOBAL);
       case 44 -> {
         String user = in.text();

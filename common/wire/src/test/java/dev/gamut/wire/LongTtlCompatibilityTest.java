@@ -46,7 +46,7 @@ final class LongTtlCompatibilityTest {
         new Result.ConflictsResult(List.of(new Result.ConflictEntry(1, lost)), 0, 0, 0));
   }
 
-  private static Request request(long use) {
+  static Request request(long use) {
     return new Request(
         new Envelope(
             1,

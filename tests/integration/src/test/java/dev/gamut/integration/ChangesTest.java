@@ -15,6 +15,7 @@ import dev.gamut.client.Table;
 import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Key;
+import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.testkit.GamutCluster;
@@ -194,6 +195,29 @@ final class ChangesTest {
     subscription.request(1);
     assertEquals("2", got.take());
     subscription.cancel();
+  }
+
+  @Test
+  void overHttpOnlyACallerThatAllowsItReceivesChangesWithoutOldValues(
+      EmbeddedCluster cluster, Gamut gamut) throws Exception {
+    TableSpec spec = TableSpec.consensus("lean").withPartitions(1).withChanges(DAY);
+    gamut.openTable(TableOptions.CHANGE_VALUES.set(spec, "new")).put("a", "1");
+    String url =
+        "http://"
+            + cluster.httpAddresses().getLast()
+            + "/v1/tables/lean/changes?from=start&waitMillis=10000";
+
+    HttpResponse<String> rejected = HttpCalls.get(url);
+    HttpCalls.assertError(400, "invalid_request", rejected);
+    assertTrue(rejected.body().contains("allowOmittedBefore=true"), rejected::body);
+    HttpRequest stream =
+        HttpRequest.newBuilder(URI.create(url)).header("accept", "text/event-stream").build();
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      String events = http.send(stream, HttpResponse.BodyHandlers.ofString()).body();
+      assertTrue(events.contains("allowOmittedBefore=true"), events);
+    }
+    String page = HttpCalls.get(url + "&allowOmittedBefore=true").body();
+    assertTrue(page.contains("\"beforeOmitted\":true") && !page.contains("\"before\""), page);
   }
 
   @Test

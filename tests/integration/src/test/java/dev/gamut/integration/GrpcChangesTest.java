@@ -2,6 +2,7 @@ package dev.gamut.integration;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.api.v1.CreateTableRequest;
@@ -13,6 +14,7 @@ import dev.gamut.client.Table;
 import dev.gamut.testkit.GamutCluster;
 import io.grpc.Context;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -57,6 +59,36 @@ final class GrpcChangesTest extends GrpcTests {
     assertEquals(value("1"), both.get(1).getBefore().getValue());
     assertEquals(value("2"), both.get(1).getAfter().getValue());
     assertEquals(both.subList(1, 2), take(both.getFirst().getPosition(), 1));
+  }
+
+  @Test
+  void onlyACallerThatAllowsItReceivesChangesWithoutOldValues() throws Exception {
+    var lean =
+        dev.gamut.api.v1.Table.newBuilder()
+            .setName("lean")
+            .setChangesMillis(60_000)
+            .setChangeValues("new");
+    var _ = gamut.createTable(CreateTableRequest.newBuilder().setTable(lean).build());
+    gamut.put(put("a", "1").setTable("lean").build());
+    var request = WatchChangesRequest.newBuilder().setTable("lean").setFrom("start");
+
+    var rejected = assertThrows(StatusRuntimeException.class, () -> first(request.build()));
+    assertTrue(
+        String.valueOf(rejected.getMessage()).contains("allow_omitted_before"), rejected::toString);
+    Change change = first(request.setAllowOmittedBefore(true).build());
+    assertTrue(change.getBeforeOmitted());
+    assertFalse(change.hasBefore());
+  }
+
+  private Change first(WatchChangesRequest request) throws Exception {
+    try (Context.CancellableContext context = Context.current().withCancellation()) {
+      Iterator<WatchChangesResponse> pages = context.call(() -> gamut.watchChanges(request));
+      WatchChangesResponse page = pages.next();
+      while (page.getChangesCount() == 0) {
+        page = pages.next();
+      }
+      return page.getChanges(0);
+    }
   }
 
   @Test

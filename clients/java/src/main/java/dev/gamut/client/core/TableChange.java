@@ -5,6 +5,7 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
 import dev.gamut.model.ChangePosition;
+import dev.gamut.model.ChangeRecord;
 import dev.gamut.model.ChangeWitness;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// A change to one key, as delivered by a table's change feed.
 ///
 /// @param time the time of the change in the partition's log
-/// @param before the previous item; null if the key did not exist
+/// @param before the previous item; null if the key did not exist, and an item without siblings if
+///   [#isBeforeOmitted]
 /// @param after the new item; null if the key was deleted
 /// @param version the version of the new item, or of the deletion
 /// @param read the reader's position in the table's feed. For the key's partition, it is before
@@ -32,6 +34,12 @@ public record TableChange(
     ChangePosition read,
     PartitionId partition,
     Bytes next) {
+  /// Returns whether the feed did not store the previous item, so that it is unknown whether the
+  /// key existed.
+  public boolean isBeforeOmitted() {
+    return ChangeRecord.ItemChange.isOmitted(before);
+  }
+
   /// Returns the position from which a reader resumes after this change.
   public ChangePosition position() {
     PartialChangeRecord part = PartialChangeRecord.decode(next);

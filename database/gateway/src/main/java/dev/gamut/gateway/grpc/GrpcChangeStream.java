@@ -11,6 +11,7 @@ import dev.gamut.gateway.ApiException;
 import dev.gamut.gateway.ChangeStreamPollTimeout;
 import dev.gamut.gateway.CredentialRevocationCheck;
 import dev.gamut.gateway.GatewayClient;
+import dev.gamut.gateway.OmittedValueCheck;
 import dev.gamut.gateway.RequestMemoryLimiter;
 import dev.gamut.model.ChangePosition;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -28,6 +29,7 @@ final class GrpcChangeStream {
   private final ServiceRequestContext context = ServiceRequestContext.current();
   private final EventLoop loop = context.eventLoop().withoutContext();
   private final ChangePages pages;
+  private final boolean allowsOmittedBefore;
   private final RequestMemoryLimiter.Reservation place = RequestMemoryLimiter.placeOf(context);
 
   /// The bytes of memory that are reserved for the page of changes that is being sent.
@@ -55,6 +57,7 @@ final class GrpcChangeStream {
     if (request.hasPartition() && partition < 0) {
       throw ApiException.invalid("the partition number is out of range");
     }
+    this.allowsOmittedBefore = request.getAllowOmittedBefore();
     this.pages = client.changes(request.getTable(), position, partition);
   }
 
@@ -98,6 +101,9 @@ final class GrpcChangeStream {
           readMore();
           return;
         }
+        if (!allowsOmittedBefore) {
+          OmittedValueCheck.requireOldValues(changes, "allow_omitted_before");
+        }
         WatchChangesResponse response = response(changes);
         long size = 2L * response.getSerializedSize();
         place.hold(size);
@@ -107,8 +113,8 @@ final class GrpcChangeStream {
         return;
       }
       fail(ApiError.of(reply));
-    } catch (ApiException full) {
-      fail(full.error());
+    } catch (ApiException rejected) {
+      fail(rejected.error());
     }
   }
 
@@ -131,7 +137,9 @@ final class GrpcChangeStream {
               .setVersion(change.version().token())
               .setTimeMillis(change.time().millis())
               .setPosition(change.position().toString());
-      if (change.before() != null) {
+      if (change.isBeforeOmitted()) {
+        each.setBeforeOmitted(true);
+      } else if (change.before() != null) {
         each.setBefore(GrpcConversions.item(change.before()));
       }
       if (change.after() != null) {

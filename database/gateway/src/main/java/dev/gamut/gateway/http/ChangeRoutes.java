@@ -15,6 +15,7 @@ import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ApiException;
 import dev.gamut.gateway.ChangeStreamPollTimeout;
 import dev.gamut.gateway.CredentialRevocationCheck;
+import dev.gamut.gateway.OmittedValueCheck;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Item;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -30,6 +32,7 @@ import tools.jackson.core.JsonGenerator;
 /// whose ids are positions. A browser that lost its connection goes on by itself.
 final class ChangeRoutes {
   private static final String LAST_EVENT = "last-event-id";
+  private static final String ALLOW_OMITTED = "allowOmittedBefore";
   private static final long WAIT_MILLIS_MAX = 60_000;
 
   /// With the rest of a request's first line it is as long as that may be.
@@ -46,12 +49,13 @@ final class ChangeRoutes {
   List<HttpEndpoint> endpoints() {
     return List.of(
         HttpEndpoint.of(HttpMethod.GET, "/v1/tables/{table}/changes", this::read)
-            .withQuery("from", "partition", "waitMillis")
+            .withQuery("from", "partition", "waitMillis", ALLOW_OMITTED)
             .withHeaders(ReceivedHttpRequest.PRIORITY, LAST_EVENT)
             .withAnswer(ANSWER_BYTES));
   }
 
   private CompletableFuture<HttpResponse> read(ReceivedHttpRequest exchange) {
+    Consumer<Reply.Changes> check = oldValueCheck(exchange);
     ChangePages pages =
         routes.client().changes(exchange.table(), from(exchange), partition(exchange));
     String accepted = exchange.request().headers().get(HttpHeaderNames.ACCEPT, "");
@@ -60,10 +64,11 @@ final class ChangeRoutes {
       return routes.answer(
           exchange,
           closingOnFailure(
-              CredentialRevocationCheck.guard(exchange.context(), pages.next(Duration.ZERO)),
+              CredentialRevocationCheck.guard(exchange.context(), pages.next(Duration.ZERO))
+                  .thenApply(reply -> checked(reply, check)),
               pages),
           Reply.Changes.class,
-          first -> new Events(exchange, pages).start(first));
+          first -> new Events(exchange, pages, check).start(first));
     }
     String asked = exchange.given("waitMillis");
     long waitMillis = asked == null ? 0 : ReceivedHttpRequest.number("waitMillis", asked);
@@ -78,6 +83,7 @@ final class ChangeRoutes {
             .whenComplete((_, _) -> pages.close()),
         Reply.Changes.class,
         page -> {
+          check.accept(page);
           String position = page.position().toString();
           if (position.length() > POSITION_LENGTH_MAX) {
             return JsonResponses.error(
@@ -91,6 +97,25 @@ final class ChangeRoutes {
                 json.writeStringProperty("position", position);
               });
         });
+  }
+
+  /// Returns the check that throws an [ApiException] for a page that the caller would misread.
+  private static Consumer<Reply.Changes> oldValueCheck(ReceivedHttpRequest exchange) {
+    String allowed = exchange.given(ALLOW_OMITTED);
+    if (allowed == null || allowed.equals("false")) {
+      return page -> OmittedValueCheck.requireOldValues(page, ALLOW_OMITTED + "=true");
+    }
+    if (!allowed.equals("true")) {
+      throw ApiException.invalid(ALLOW_OMITTED + " must be true or false");
+    }
+    return _ -> {};
+  }
+
+  private static Reply checked(Reply reply, Consumer<Reply.Changes> check) {
+    if (reply instanceof Reply.Changes page) {
+      check.accept(page);
+    }
+    return reply;
   }
 
   private static CompletableFuture<Reply> closingOnFailure(
@@ -126,7 +151,11 @@ final class ChangeRoutes {
     JsonResponses.write(json, change.key());
     json.writeStringProperty("version", change.version().token());
     json.writeStringProperty("time", Instant.ofEpochMilli(change.time().millis()).toString());
-    write(json, "before", change.before());
+    if (change.isBeforeOmitted()) {
+      json.writeBooleanProperty("beforeOmitted", true);
+    } else {
+      write(json, "before", change.before());
+    }
     write(json, "after", change.after());
     long deadline = change.after() == null ? Long.MAX_VALUE : change.after().deadlineMillis();
     if (deadline != Long.MAX_VALUE) {
@@ -148,10 +177,12 @@ final class ChangeRoutes {
   private static final class Events {
     private final ReceivedHttpRequest exchange;
     private final ChangePages pages;
+    private final Consumer<Reply.Changes> check;
     private final HttpResponseWriter out = HttpResponse.streaming();
     private final ChangeStreamPollTimeout waits = new ChangeStreamPollTimeout();
 
-    Events(ReceivedHttpRequest exchange, ChangePages pages) {
+    Events(ReceivedHttpRequest exchange, ChangePages pages, Consumer<Reply.Changes> check) {
+      this.check = check;
       this.exchange = exchange;
       this.pages = pages;
     }
@@ -204,9 +235,10 @@ final class ChangeRoutes {
       }
       long size = 2L * events.length();
       try {
+        check.accept(page);
         exchange.place().hold(size);
-      } catch (ApiException full) {
-        fail(full.error());
+      } catch (ApiException rejected) {
+        fail(rejected.error());
         return;
       }
       if (out.tryWrite(HttpData.ofUtf8(events))) {

@@ -65,6 +65,7 @@ final class IndexJob {
     this.worker = worker;
     this.lease = lease;
     this.reader = new JobTableReader(lease, this::askTable, worker.table, this::rebuild);
+    reader.requireOldValues();
     this.builder = new IndexBuild(this);
   }
 

@@ -10,6 +10,7 @@ import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.TableChange;
 import dev.gamut.client.core.call.ChangeReader;
 import dev.gamut.client.core.call.FeedConfirmationPolicy;
 import dev.gamut.model.ChangePosition;
@@ -33,6 +34,7 @@ public final class JobTableReader {
   private final Table table;
   private final Runnable onChangesGone;
   private ChangeReader changes;
+  private boolean requiresOldValues;
 
   /// Behind the changes that were handed out.
   private ChangePosition position = ChangePosition.NOW;
@@ -62,6 +64,12 @@ public final class JobTableReader {
     return reader;
   }
 
+  /// Makes a change without its old value count as a change that is no longer retained. A partition
+  /// can record such changes for a moment after its table was altered to store old values again.
+  public void requireOldValues() {
+    requiresOldValues = true;
+  }
+
   Table table() {
     return table;
   }
@@ -87,6 +95,10 @@ public final class JobTableReader {
             return;
           }
           switch (reply) {
+            case Reply.Changes found
+                when requiresOldValues
+                    && found.changes().stream().anyMatch(TableChange::isBeforeOmitted) ->
+                onChangesGone.run();
             case Reply.Changes found -> {
               position = found.position();
               done.accept(found);

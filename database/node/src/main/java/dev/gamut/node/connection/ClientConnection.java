@@ -21,6 +21,7 @@ import dev.gamut.wire.FrameSendTime;
 import dev.gamut.wire.LongTtlCompatibility;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.OmittedValueCompatibility;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
@@ -380,7 +381,8 @@ public final class ClientConnection {
     /// contains item keys, which a caller that may see the status may not be allowed to read.
     private Result visible(Result result) {
       if (!(result instanceof Result.StatusResult(NodeStatus status))) {
-        return LongTtlCompatibility.readable(result, request);
+        return LongTtlCompatibility.readable(
+            OmittedValueCompatibility.readable(result, request), request);
       }
       RequestAuthorizer access = host.chain().access();
       String principal = received.envelope().principal();

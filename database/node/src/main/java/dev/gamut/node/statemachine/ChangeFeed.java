@@ -7,9 +7,11 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.model.BackupState;
 import dev.gamut.model.ChangeRecord;
 import dev.gamut.model.ChangeRecord.ItemChange;
+import dev.gamut.model.FollowedTables;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.PartitionPosition;
+import dev.gamut.model.TableSpec;
 import dev.gamut.node.statemachine.FeedState.Stretch;
 import dev.gamut.storage.Store;
 import java.util.ArrayDeque;
@@ -21,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// Records the change feed of a partition: the changes to its items, by the index of the log entry
 /// that made them. It is part of the applied state.
 ///
-///     configure   a log entry sets the retention period; the catalog cannot, because replicas
-///                 learn of a catalog at different times
+///     configure   a log entry sets the retention period and whether old values are stored; the
+///                 catalog cannot, because replicas learn of a catalog at different times
 ///     record      each change is written in the same batch as its item
 ///     read        `ChangeFeedReader` returns the records after a consumer's position
 ///     trim        records expire by log time, a whole stretch at once, so some remain an eighth
@@ -85,6 +87,7 @@ public final class ChangeFeed {
   private long sinceMillis;
 
   private boolean isKeysOnly;
+  private boolean omitsOldValues;
 
   /// The maximum age of the items that a new replica records in its feed while it is built (its
   /// backfill); 0 to record none. Not stored.
@@ -112,6 +115,9 @@ public final class ChangeFeed {
   /// it. Not stored.
   private long wantedMillis;
 
+  /// Whether the catalog specifies a feed without old values. Not stored.
+  private boolean isConfiguredWithoutOldValues;
+
   /// How long backups need the changed keys to be retained. Not stored.
   private long trackingMillis;
 
@@ -130,9 +136,10 @@ public final class ChangeFeed {
     return descriptor;
   }
 
-  /// Sets the retention period that the catalog specifies.
-  public void setConfiguredMillis(long millis) {
-    wantedMillis = millis;
+  /// Sets the retention period and the values that the catalog specifies.
+  public void configure(TableSpec table) {
+    wantedMillis = table.changesMillis();
+    isConfiguredWithoutOldValues = FollowedTables.omitsOldValues(table);
   }
 
   /// Sets how long backups need the changed keys to be retained; 0 for not at all.
@@ -153,18 +160,26 @@ public final class ChangeFeed {
     return wantedMillis == 0 && trackingMillis > 0;
   }
 
-  /// Returns whether the feed's retention or keys-only setting differs from the catalog's, so that
-  /// a log entry must change it.
-  public boolean isAltered() {
-    return wantedMillis() != retentionMillis || wantsKeysOnly() != isKeysOnly;
+  public boolean wantsToOmitOldValues() {
+    return wantedMillis > 0 && isConfiguredWithoutOldValues;
   }
 
-  /// Returns whether the catalog requires less than the feed records: a shorter retention, or only
-  /// keys instead of values.
+  /// Returns whether the feed's settings differ from the catalog's, so that a log entry must change
+  /// them.
+  public boolean isAltered() {
+    return wantedMillis() != retentionMillis
+        || wantsKeysOnly() != isKeysOnly
+        || wantsToOmitOldValues() != omitsOldValues;
+  }
+
+  /// Returns whether the catalog requires less than the feed records: a shorter retention, only
+  /// keys instead of values, or no old values.
   public boolean wantsLess() {
     return isKeysOnly
         ? wantedMillis == 0 && trackingMillis < retentionMillis
-        : wantedMillis() < retentionMillis || (recordsValues() && wantsKeysOnly());
+        : wantedMillis() < retentionMillis
+            || (recordsValues()
+                && (wantsKeysOnly() || (wantsToOmitOldValues() && !omitsOldValues)));
   }
 
   /// Returns the retention period in effect; 0 if changes are not recorded.
@@ -307,6 +322,11 @@ public final class ChangeFeed {
     return isTracked() && !isKeysOnly;
   }
 
+  /// Returns whether changes are recorded with their new values only.
+  public boolean omitsOldValues() {
+    return omitsOldValues;
+  }
+
   /// Returns whether at least the keys of changes are recorded.
   public boolean isTracked() {
     return retentionMillis > 0;
@@ -327,16 +347,19 @@ public final class ChangeFeed {
     return sinceMillis > 0;
   }
 
-  /// Applies a log entry that sets the retention period.
-  void setRetention(long millis, boolean keysOnly, LogEntry entry, Store.Batch batch) {
-    setRetention(millis, keysOnly, Frontier.EMPTY, entry, batch);
-  }
-
-  /// Applies a log entry that sets the retention period, on a replica that may have its own log.
+  /// Applies a log entry that sets the retention period and what is recorded. Existing records
+  /// remain as they are, so that consumers continue without a gap.
   ///
-  /// @param seen the writes that the replica had seen before the entry
+  /// @param seen the writes that a leaderless replica had seen before the entry; otherwise empty
   public void setRetention(
-      long millis, boolean keysOnly, Frontier seen, LogEntry entry, Store.Batch batch) {
+      long millis,
+      boolean keysOnly,
+      boolean omitsOld,
+      Frontier seen,
+      LogEntry entry,
+      Store.Batch batch) {
+    changed |= omitsOldValues != (omitsOld && millis > 0);
+    omitsOldValues = omitsOld && millis > 0;
     boolean omitsValues = keysOnly && millis > 0;
     if (millis == retentionMillis && omitsValues == isKeysOnly) {
       return;
@@ -388,6 +411,9 @@ public final class ChangeFeed {
       changed = true;
     }
     if (!pending.isEmpty()) {
+      if (omitsOldValues) {
+        pending.replaceAll(change -> change.withoutOldValue(entry.time()));
+      }
       Frontier ends = isBackfilling() ? Frontier.EMPTY : seen == null ? null : seen.ends();
       addToStretch(entry.index(), write(entry, ends, batch), millis);
       pending.clear();
@@ -482,6 +508,7 @@ public final class ChangeFeed {
     return new FeedState(
             sinceMillis,
             isKeysOnly,
+            omitsOldValues,
             valuesFrom,
             trackedMillis,
             backfillSince,
@@ -501,6 +528,7 @@ public final class ChangeFeed {
     sinceMillis = state.sinceMillis();
     from = state.from();
     isKeysOnly = state.isKeysOnly();
+    omitsOldValues = state.omitsOldValues();
     valuesFrom = state.valuesFrom();
     backfillSince = state.backfillSince();
     trackedMillis = state.trackedMillis();

@@ -16,12 +16,14 @@ import org.jspecify.annotations.Nullable;
 ///     format u8
 ///     · since ms                      from format 2: when this leaderless replica was created
 ///     · keys only u8 · values from index · start of tracking ms              from format 3
+///     · has frontier u8               in format 5, which means that old values are omitted
 ///     · frontier                      in format 4: after which the backfill is complete, with
 ///                                     origin 2^63 − 1 until its transfer ends
 ///     · retention ms · from index · count · (last index · size · first ms · last ms)…
 record FeedState(
     long sinceMillis,
     boolean isKeysOnly,
+    boolean omitsOldValues,
     long valuesFrom,
     long trackedMillis,
     @Nullable Frontier backfillSince,
@@ -32,11 +34,15 @@ record FeedState(
   private static final int FORMAT_SINCE = 2;
   private static final int FORMAT_KEYS = 3;
   private static final int FORMAT_BACKFILL = 4;
+  private static final int FORMAT_NEW_VALUES = 5;
 
   /// A group of consecutive change feed records that expire, and are deleted, together.
   record Stretch(long last, long bytes, long firstMillis, long lastMillis) {}
 
   private int format() {
+    if (omitsOldValues) {
+      return FORMAT_NEW_VALUES;
+    }
     if (backfillSince != null) {
       return FORMAT_BACKFILL;
     }
@@ -57,6 +63,9 @@ record FeedState(
       // value. Writing the maximum gives the same bytes on all of them.
       out.bool(isKeysOnly).varint(Math.max(from, valuesFrom)).varint(trackedMillis);
     }
+    if (format == FORMAT_NEW_VALUES) {
+      out.bool(backfillSince != null);
+    }
     if (backfillSince != null) {
       backfillSince.write(out);
     }
@@ -71,20 +80,23 @@ record FeedState(
   /// Decodes a stored state, or no bytes for a feed that has never started.
   static FeedState decode(Bytes encoded) throws MalformedException {
     if (encoded.isEmpty()) {
-      return new FeedState(0, false, 0, 0, null, 0, 0, List.of());
+      return new FeedState(0, false, false, 0, 0, null, 0, 0, List.of());
     }
     ByteReader in = new ByteReader(encoded);
     int format = in.u8();
-    if (format < FORMAT || format > FORMAT_BACKFILL) {
+    if (format < FORMAT || format > FORMAT_NEW_VALUES) {
       throw new MalformedException("change feed format " + format + " is not known here");
     }
     FeedState state =
         new FeedState(
             format >= FORMAT_SINCE ? in.varint() : 0,
             format >= FORMAT_KEYS && in.bool(),
+            format == FORMAT_NEW_VALUES,
             format >= FORMAT_KEYS ? in.varint() : 0,
             format >= FORMAT_KEYS ? in.varint() : 0,
-            format == FORMAT_BACKFILL ? Frontier.read(in) : null,
+            format == FORMAT_BACKFILL || (format == FORMAT_NEW_VALUES && in.bool())
+                ? Frontier.read(in)
+                : null,
             in.varint(),
             in.varint(),
             in.list(

@@ -5,6 +5,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
@@ -34,9 +35,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Applies writes to the items of a partition with totally ordered writes.
 ///
-/// An unconditional put or delete reads nothing, unless the table has indexes or a change feed.
-/// Other writes read the item from the pending batch, or else from the store. They treat an item
-/// that has expired at the entry's log time as missing, and delete it.
+/// An unconditional put or delete reads nothing, unless the table has indexes or a change feed. Nor
+/// does a put read for a feed without old values. Other writes read the item from the pending
+/// batch, or else from the store. They treat an item that has expired at the entry's log time as
+/// missing, and delete it.
 public final class TableStateMachine implements StateMachine {
   private final Store store;
   private final PartitionDescriptor descriptor;
@@ -102,12 +104,13 @@ public final class TableStateMachine implements StateMachine {
   private void applyEntry(Command command, LogEntry entry, Store.Batch batch, Done done) {
     transactions.recordFormat(command, batch);
     transactions.pinPrepared(command, batch);
-    if (command.operation() instanceof Operation.KeepChanges(long millis, boolean isKeysOnly)) {
-      if (millis > 0 && !isKeysOnly && transactions.locks().isMuchReplaced()) {
+    if (command.operation() instanceof Operation.KeepChanges keep) {
+      if (keep.forMillis() > 0 && !keep.isKeysOnly() && transactions.locks().isMuchReplaced()) {
         done.result(TransactionLocks.LOCKED);
         return;
       }
-      changes.setRetention(millis, isKeysOnly, entry, batch);
+      changes.setRetention(
+          keep.forMillis(), keep.isKeysOnly(), keep.omitsOldValues(), Frontier.EMPTY, entry, batch);
       done.result(new Result.Missing());
       return;
     }
@@ -233,8 +236,16 @@ public final class TableStateMachine implements StateMachine {
 
   private boolean readsItem(Operation.Write write) {
     return EvaluatedWrite.dependsOnItem(write)
-        || writer.needsOld()
+        || (isBlindForFeed(write) ? writer.indexes().needOld() : writer.needsOld())
         || !transactions.indexes().isEmpty();
+  }
+
+  /// Returns whether the feed records a write without regard to the item that it replaces. A delete
+  /// still reads the item, because it is no change if the item does not exist.
+  private boolean isBlindForFeed(Operation.Write write) {
+    return changes.omitsOldValues()
+        && write instanceof Operation.Put
+        && !EvaluatedWrite.dependsOnItem(write);
   }
 
   private void perform(
@@ -261,7 +272,13 @@ public final class TableStateMachine implements StateMachine {
     }
     if (judged.isStored()) {
       transactions.recordCommit(command, version, batch);
-      writer.write(write.encodedKey(), old, judged.next(), millis, batch);
+      if (isBlindForFeed(write)) {
+        // Only the replicas that know of a local index have read the old item.
+        writer.store(write.encodedKey(), old, judged.next(), batch);
+        changes.changed(write.encodedKey(), null, judged.next());
+      } else {
+        writer.write(write.encodedKey(), old, judged.next(), millis, batch);
+      }
       if (judged.next() == null) {
         // A rejected write removes only an expired value.
         Version last =

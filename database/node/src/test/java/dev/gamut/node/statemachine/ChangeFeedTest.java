@@ -11,6 +11,7 @@ import dev.gamut.io.StepLoop;
 import dev.gamut.model.ChangeRecord;
 import dev.gamut.model.ChangeRecord.ItemChange;
 import dev.gamut.model.Condition;
+import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.OperationId;
@@ -25,6 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ChangeFeedTest {
   private static final PartitionDescriptor DESCRIPTOR =
@@ -82,7 +85,7 @@ final class ChangeFeedTest {
   }
 
   private static @Nullable String text(@Nullable Item item) {
-    return item == null ? null : item.single().value().asText();
+    return item == null ? null : ItemChange.isOmitted(item) ? "?" : item.single().value().asText();
   }
 
   /// Whoever releases what has expired hears of it, also when somebody takes the key at once.
@@ -110,6 +113,55 @@ final class ChangeFeedTest {
     assertEquals(List.of("3: 1>2", "4: null>3", "5: 2>null"), kept());
     assertEquals(2, machine.changes().from());
     assertEquals(5, machine.changes().last());
+  }
+
+  @Test
+  void oldValuesAreOmittedBetweenTheEntriesThatSaySoAlsoAfterARestart() throws MalformedException {
+    apply(1, new Operation.KeepChanges(1_000, false));
+    put(2, "a", "1");
+    apply(3, new Operation.KeepChanges(1_000, false, true));
+    machine = machine();
+    machine.load(() -> {});
+    loop.settle();
+    put(4, "a", "2");
+    put(5, "b", "3");
+    delete(6, "b");
+    delete(7, "b");
+    apply(8, new Operation.KeepChanges(1_000, false));
+    put(9, "a", "4");
+
+    assertEquals(List.of("2: null>1", "4: ?>2", "5: ?>3", "6: ?>null", "9: 2>4"), kept());
+    assertEquals(1, machine.changes().from());
+  }
+
+  @Test
+  void aPutReadsNothingForAFeedOfNewValues() {
+    Bytes key = Key.of("a").encodedKey(PartitionBy.RANGE);
+    Operation put = new Operation.Put(key, new Condition.Always(), Value.text("1"));
+    LogEntry entry =
+        new LogEntry(9, 1, HybridTime.ofMillis(9), new Command(1, OperationId.NONE, put).encode());
+    apply(1, new Operation.KeepChanges(1_000, false));
+    assertEquals(1, machine.keysToRead(entry).size());
+
+    apply(2, new Operation.KeepChanges(1_000, false, true));
+    assertEquals(List.of(), machine.keysToRead(entry));
+  }
+
+  /// Only a replica that knows of an index reads the item that an unconditional put replaces.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFeedOfNewValuesHasTheSameExpirationsWithAndWithoutAnIndex(boolean hasIndex)
+      throws MalformedException {
+    List<IndexSpec> indexes = hasIndex ? List.of(new IndexSpec(5, "a", List.of("a"))) : List.of();
+    machine = new TableStateMachine(store, DESCRIPTOR, new LocalIndexes(DESCRIPTOR, indexes, 5));
+    Bytes seat = Key.of("seat").encodedKey(PartitionBy.RANGE);
+    apply(10, new Operation.KeepChanges(1_000, false, true));
+    apply(20, new Operation.Put(seat, new Condition.Always(), Value.text("ann").withTtl(10)));
+    apply(40, new Operation.Put(seat, new Condition.Always(), Value.text("bob").withTtl(10)));
+    apply(60, new Operation.Put(seat, new Condition.Absent(), Value.text("cem").withTtl(10)));
+    apply(80, new Operation.Delete(seat, new Condition.Always()));
+
+    assertEquals(List.of("2: ?>ann", "3: ?>bob", "4: bob>null", "4: ?>cem", "5: cem>null"), kept());
   }
 
   @Test

@@ -12,9 +12,28 @@ final class FeedStateTest {
   void theStateWithABackfillHasAStableFormat() throws MalformedException {
     FeedState state =
         new FeedState(
-            1, false, 3, 0, Frontier.EMPTY, 2, 3, List.of(new FeedState.Stretch(4, 5, 6, 7)));
+            1,
+            false,
+            false,
+            3,
+            0,
+            Frontier.EMPTY,
+            2,
+            3,
+            List.of(new FeedState.Stretch(4, 5, 6, 7)));
 
     assertEquals("04010003000002030104050607", state.encode().toHex());
     assertEquals(state, FeedState.decode(state.encode()));
+  }
+
+  @Test
+  void theStateOfAFeedOfNewValuesHasAStableFormat() throws MalformedException {
+    FeedState plain = new FeedState(1, false, true, 3, 0, null, 2, 3, List.of());
+    FeedState backfilled = new FeedState(1, false, true, 3, 0, Frontier.EMPTY, 2, 3, List.of());
+
+    assertEquals("050100030000020300", plain.encode().toHex());
+    assertEquals("05010003000100020300", backfilled.encode().toHex());
+    assertEquals(plain, FeedState.decode(plain.encode()));
+    assertEquals(backfilled, FeedState.decode(backfilled.encode()));
   }
 }

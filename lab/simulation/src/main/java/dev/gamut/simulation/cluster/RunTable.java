@@ -5,6 +5,7 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
+import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.workload.RunParameters;
 import java.time.Duration;
@@ -42,13 +43,19 @@ final class RunTable {
     return withChanges(seed, acknowledging);
   }
 
-  /// A third keep changes, half of these so briefly that readers come too late.
+  /// A third keep changes, half of these so briefly that readers come too late. A quarter of the
+  /// feeds omit old values.
   private static TableSpec withChanges(long seed, TableSpec table) {
-    return switch (RandomSource.seeded(seed ^ CHANGES_SALT).below(6)) {
-      case 0 -> table.withChanges(Duration.ofDays(1));
-      case 1 -> table.withChanges(Duration.ofSeconds(2));
-      default -> table;
-    };
+    RandomSource draws = RandomSource.seeded(seed ^ CHANGES_SALT);
+    TableSpec kept =
+        switch (draws.below(6)) {
+          case 0 -> table.withChanges(Duration.ofDays(1));
+          case 1 -> table.withChanges(Duration.ofSeconds(2));
+          default -> table;
+        };
+    return kept.changesMillis() > 0 && draws.chance(0.25)
+        ? TableOptions.CHANGE_VALUES.set(kept, "new")
+        : kept;
   }
 
   /// Some leaderless tables take conditional writes only. Drawn apart, so that the others stay what

@@ -177,7 +177,7 @@ final class ContractReplyConverter {
         values(change.siblings()),
         "",
         null,
-        values(change.siblingsBefore()));
+        change.isBeforeOmitted() ? null : values(change.siblingsBefore()));
   }
 
   static List<ContractResult.Value> values(List<Item.Sibling> siblings) {

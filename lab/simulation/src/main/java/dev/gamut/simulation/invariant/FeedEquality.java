@@ -97,6 +97,7 @@ public record FeedEquality(ReplicaStoreInspector replicas) {
           continue;
         }
         if (last.containsKey(key)
+            && !ItemChange.isOmitted(change.before())
             && !Objects.equals(
                 last.get(key), isOrdered ? change.before() : values(change.before()))) {
           return Text.format(

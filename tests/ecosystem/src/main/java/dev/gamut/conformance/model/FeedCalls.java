@@ -28,6 +28,8 @@ import tools.jackson.databind.JsonNode;
 
 /// Change feeds and their consumers.
 record FeedCalls(Request call, Client client) {
+  private static final String OMITTED = "omitted";
+
   Object run() {
     return switch (call.op()) {
       case "read_changes" -> call.either(this::poll).or(this::readPages).run();
@@ -54,9 +56,6 @@ record FeedCalls(Request call, Client client) {
     agree(event.value(), after.map(Item.Sibling::value));
     agree(event.value().map(Value::asText), event.text());
     agree(
-        event.before().stream().toList(),
-        event.siblingsBefore().stream().map(Item.Sibling::value).toList());
-    agree(
         after.filter(each -> each.value().expires()).map(Item.Sibling::deadlineMillis),
         event.expires().map(Instant::toEpochMilli));
     agree(after.isPresent(), event.context().seen().covers(event.version().dot()));
@@ -73,7 +72,7 @@ record FeedCalls(Request call, Client client) {
         "key",
         Responses.key(event.key()),
         "before",
-        event.before().map(Responses::value),
+        event.isBeforeOmitted() ? OMITTED : before(event),
         "after",
         value.map(Responses::value),
         "version",
@@ -84,12 +83,19 @@ record FeedCalls(Request call, Client client) {
         event.position().toString());
   }
 
+  private static Object before(ChangeEvent event) {
+    agree(
+        event.before().stream().toList(),
+        event.siblingsBefore().stream().map(Item.Sibling::value).toList());
+    return event.before().map(Responses::value);
+  }
+
   private static Object lowLevelEvent(TableChange change) {
     return fields(
         "key",
         Responses.key(change.key()),
         "before",
-        value(change.before()),
+        change.isBeforeOmitted() ? OMITTED : value(change.before()),
         "after",
         value(change.after()),
         "version",

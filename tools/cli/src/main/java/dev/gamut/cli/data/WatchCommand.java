@@ -156,7 +156,9 @@ public final class WatchCommand extends DataCommand.OfTable {
               + "\t"
               + shown(change.siblings(), change.isExpiry() ? "(expired)" : "(deleted)")
               + "\t"
-              + shown(change.siblingsBefore(), "(new)"),
+              + (change.isBeforeOmitted()
+                  ? "(not stored)"
+                  : shown(change.siblingsBefore(), "(new)")),
           Map.of());
       return;
     }
@@ -167,7 +169,9 @@ public final class WatchCommand extends DataCommand.OfTable {
     }
     put(fields, change.siblings(), change.context().seen());
     change.expires().ifPresent(when -> fields.put("expires", when.toString()));
-    if (!change.siblingsBefore().isEmpty()) {
+    if (change.isBeforeOmitted()) {
+      fields.put("beforeOmitted", true);
+    } else if (!change.siblingsBefore().isEmpty()) {
       Map<String, Object> before = new LinkedHashMap<>();
       put(before, change.siblingsBefore(), Frontier.EMPTY);
       fields.put("before", before);

@@ -2,10 +2,13 @@ package dev.gamut.cli.data;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.cli.Main;
 import dev.gamut.cli.TestNode;
+import dev.gamut.client.ChangeEvent;
+import dev.gamut.client.Changes;
 import dev.gamut.client.Table;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.TableSpec;
@@ -34,6 +37,24 @@ final class ChangeFeedCommandsTest {
   private static Table table(String name) {
     return NODE.client()
         .createTable(TableSpec.consensus(name).withPartitions(1).withChanges(Duration.ofDays(1)));
+  }
+
+  @Test
+  void anOldValueThatIsNotStoredDoesNotLookLikeANewItem() {
+    NODE.run("table", "create", "lean", "--changes", "1d", "--change-values", "new");
+    Table table = NODE.client().table("lean");
+    table.put("a", "1");
+
+    String text = NODE.run("watch", "lean", "--from", "start", "--limit", "1").out();
+    assertTrue(text.strip().endsWith("(not stored)"), text);
+    String json =
+        NODE.run("watch", "lean", "--from", "start", "--limit", "1", "--output", "json").out();
+    assertTrue(json.replaceAll("\\s", "").contains("\"beforeOmitted\":true"), json);
+    try (Changes changes = table.changes(ChangePosition.START)) {
+      ChangeEvent change = changes.next();
+      assertThrows(IllegalStateException.class, change::before);
+      assertThrows(IllegalStateException.class, change::siblingsBefore);
+    }
   }
 
   @Test

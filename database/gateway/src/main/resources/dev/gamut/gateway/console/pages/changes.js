@@ -77,7 +77,7 @@ const merged = (before, come) => ({ rows: [...come, ...before.rows].slice(0, SHO
 
 const rowOf = (data) => {
   const change = parse(data);
-  return { ...change, kind: !change.after ? "deleted" : change.before ? "updated" : "created" };
+  return { ...change, kind: !change.after ? "deleted" : change.beforeOmitted ? "written" : change.before ? "updated" : "created" };
 };
 
 function Live({ name, cluster }) {
@@ -86,7 +86,7 @@ function Live({ name, cluster }) {
   const list = useRef(null);
   const feed = useFeed(list);
   const latest = useRef(0);
-  const stream = useStream(`/v1/tables/${encodeURIComponent(name)}/changes`, isWanted, (event) => {
+  const stream = useStream(`/v1/tables/${encodeURIComponent(name)}/changes?allowOmittedBefore=true`, isWanted, (event) => {
     if (event.event !== "change") {
       if (event.id) latest.current = 0;
       return;
@@ -130,11 +130,11 @@ function Row({ name, change }) {
   const key = keyOf(change);
   return html`<li><details onToggle=${(event) => setOpen(event.target.open)}>
     <summary><time>${clock(change.time)}</time><b class="cut-off"><code dir="auto">${keyText(key)}</code></b><span>${change.kind}</span>
-      <span class="w"><${Preview} item=${change.before} none="none" /></span><span><${Preview} item=${change.after} none="none" /></span></summary>
+      <span class="w"><${Preview} item=${change.before} none=${change.beforeOmitted ? "not stored" : "none"} /></span><span><${Preview} item=${change.after} none="none" /></span></summary>
     ${isOpen && html`<${Both} ...${{ name, change }} />`}</details></li>`;
 }
 
 const Both = ({ name, change }) => html`<${Beside} sides=${[
-    { title: "Before", item: change.before, none: "The item did not exist." },
+    { title: "Before", item: change.before, none: change.beforeOmitted ? "The feed did not store the old value." : "The item did not exist." },
     { title: "After", item: change.after, none: "The item was deleted." }]}>
   <a href=${linkTo(name, keyOf(change))}>Current value</a><span class="soft">version ${change.version}${change.expires ? `, expires ${new Date(change.expires).toLocaleString("en-GB")}` : ""}</span></${Beside}>`;

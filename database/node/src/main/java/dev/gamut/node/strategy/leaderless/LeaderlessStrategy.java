@@ -27,7 +27,7 @@ public final class LeaderlessStrategy implements ReplicaStrategy {
             new ConflictLedger.Witness(
                 host.wallMillis(), host.monotonicNanos(), host.onValueLost()));
     ChangeFeed changes = new ChangeFeed(host.store(), partition, host.limits().changesBytes());
-    changes.setConfiguredMillis(table.spec().changesMillis());
+    changes.configure(table.spec());
     return new LeaderlessStateMachine(
         host.store(),
         partition,

@@ -66,7 +66,7 @@ final class ReplicaChangeFeed implements FeedProgress, ChangeRetention.Log {
     if (table.changesMillis() == 0) {
       feed.backfill(0);
     }
-    retention.setRetentionMillis(table.changesMillis());
+    retention.configure(table);
   }
 
   /// Switches to a new descriptor of the partition, and checks whether the feed's retention period
@@ -141,8 +141,9 @@ final class ReplicaChangeFeed implements FeedProgress, ChangeRetention.Log {
   }
 
   @Override
-  public void keep(long millis, boolean isKeysOnly, Runnable done) {
-    log.append(new LeaderlessLogRecord.KeepChanges(millis, isKeysOnly), _ -> done.run());
+  public void keep(long millis, boolean isKeysOnly, boolean omitsOldValues, Runnable done) {
+    log.append(
+        new LeaderlessLogRecord.KeepChanges(millis, isKeysOnly, omitsOldValues), _ -> done.run());
   }
 
   @Override

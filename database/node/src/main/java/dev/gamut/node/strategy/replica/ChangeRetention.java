@@ -1,9 +1,11 @@
 package dev.gamut.node.strategy.replica;
 
 import dev.gamut.model.TableId;
+import dev.gamut.model.TableSpec;
 import dev.gamut.node.statemachine.ChangeFeed;
 
-/// Copies the retention period of a change feed from the catalog into the partition's log.
+/// Copies the settings of a change feed from the catalog into the partition's log: its retention
+/// period, and which values it stores.
 public final class ChangeRetention {
   /// The minimum interval between checks that this node's catalog is the latest. The check precedes
   /// a change of the retention period, so that an outdated catalog cannot revert it.
@@ -29,7 +31,7 @@ public final class ChangeRetention {
     /// Logs a retention period.
     ///
     /// @param done called when the entry is applied or has failed
-    void keep(long millis, boolean isKeysOnly, Runnable done);
+    void keep(long millis, boolean isKeysOnly, boolean omitsOldValues, Runnable done);
   }
 
   public ChangeRetention(ReplicaHost host, TableId table, ChangeFeed changes, Log log) {
@@ -39,9 +41,9 @@ public final class ChangeRetention {
     this.log = log;
   }
 
-  /// Sets the retention period that the catalog specifies.
-  public void setRetentionMillis(long millis) {
-    changes.setConfiguredMillis(millis);
+  /// Takes the settings that the catalog specifies.
+  public void configure(TableSpec table) {
+    changes.configure(table);
     check();
   }
 
@@ -63,7 +65,11 @@ public final class ChangeRetention {
     changes.track(host.trackingMillis(table));
     if (!isProposing && log.isDue()) {
       isProposing = true;
-      log.keep(changes.wantedMillis(), changes.wantsKeysOnly(), () -> isProposing = false);
+      log.keep(
+          changes.wantedMillis(),
+          changes.wantsKeysOnly(),
+          changes.wantsToOmitOldValues(),
+          () -> isProposing = false);
     }
   }
 }

@@ -111,8 +111,8 @@ public final class OrderedReplicaItems {
       }
 
       @Override
-      public void keep(long millis, boolean isKeysOnly, Runnable done) {
-        Operation keep = new Operation.KeepChanges(millis, isKeysOnly);
+      public void keep(long millis, boolean isKeysOnly, boolean omitsOldValues, Runnable done) {
+        Operation keep = new Operation.KeepChanges(millis, isKeysOnly, omitsOldValues);
         writes.accept(InternalCall.of(host, descriptor, keep, _ -> done.run()));
       }
     };
@@ -147,7 +147,7 @@ public final class OrderedReplicaItems {
   /// Applies changed table settings.
   public void alter(TableSpec table) {
     if (retention != null) {
-      retention.setRetentionMillis(table.changesMillis());
+      retention.configure(table);
     }
     if (migration != null) {
       migration.follow(table);

@@ -31,7 +31,7 @@ public interface ReplicaStrategy {
             partition,
             new LocalIndexes(partition, table.indexes(), host.catalogVersion()),
             host.limits());
-    machine.changes().setConfiguredMillis(table.spec().changesMillis());
+    machine.changes().configure(table.spec());
     machine.migrationSteps().follow(table.spec());
     return machine;
   }

@@ -131,8 +131,10 @@ public sealed interface LeaderlessLogRecord {
   /// Sets a lower bound for all timestamps that this replica assigns from now on.
   record ClockFloor(HybridTime at) implements LeaderlessLogRecord {}
 
-  /// Sets for how long the replica retains the changes to its items, and whether only their keys.
-  record KeepChanges(long forMillis, boolean isKeysOnly) implements LeaderlessLogRecord {}
+  /// Sets for how long the replica retains the changes to its items, and whether only their keys
+  /// or, from cluster version 0.6, only their new values.
+  record KeepChanges(long forMillis, boolean isKeysOnly, boolean omitsOldValues)
+      implements LeaderlessLogRecord {}
 
   /// Returns the keys whose items this record changes, which must be read before it is applied.
   default List<Bytes> encodedKeys() {
@@ -202,8 +204,8 @@ public sealed interface LeaderlessLogRecord {
       case CaughtUp(Frontier seen) -> seen.write(out.u8(6));
       case ClockFloor(HybridTime at) -> out.u8(5).i64(at.value());
       case Conflicts(List<LostValue> lost) -> out.u8(7).list(lost, value -> value.write(out));
-      case KeepChanges(long forMillis, boolean isKeysOnly) ->
-          out.u8(isKeysOnly ? 12 : 9).varint(forMillis);
+      case KeepChanges(long forMillis, boolean isKeysOnly, boolean omitsOldValues) ->
+          out.u8(isKeysOnly ? 12 : omitsOldValues ? 16 : 9).varint(forMillis);
       case PartialMerge(
               List<TransferredItem> items,
               Frontier listed,
@@ -241,7 +243,7 @@ public sealed interface LeaderlessLogRecord {
             Collect of = readCollect(in);
             yield new Expire(of.encodedKeys(), millis, of.collected());
           }
-          case 9, 12 -> new KeepChanges(in.varint(), kind == 12);
+          case 9, 12, 16 -> new KeepChanges(in.varint(), kind == 12, kind == 16);
           case 10 ->
               new PartialMerge(
                   in.list(4, TransferredItem::read),

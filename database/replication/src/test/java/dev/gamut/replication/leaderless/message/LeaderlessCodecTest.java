@@ -170,7 +170,12 @@ final class LeaderlessCodecTest {
       case 1 -> new LeaderlessLogRecord.ReplicatedWrite(write(entropy));
       case 2 -> new LeaderlessLogRecord.Merge(List.of(transferred(entropy)));
       case 4 -> new LeaderlessLogRecord.CaughtUp(frontier(entropy));
-      case 5 -> new LeaderlessLogRecord.KeepChanges(number(entropy) >>> 1, entropy.chance(0.5));
+      case 5 -> {
+        long millis = number(entropy) >>> 1;
+        boolean isKeysOnly = entropy.chance(0.5);
+        yield new LeaderlessLogRecord.KeepChanges(
+            millis, isKeysOnly, !isKeysOnly && millis % 2 == 1);
+      }
       case 6 ->
           new LeaderlessLogRecord.PartialMerge(
               List.of(transferred(entropy)),

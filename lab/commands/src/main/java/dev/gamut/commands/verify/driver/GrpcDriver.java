@@ -213,6 +213,7 @@ final class GrpcDriver implements Driver {
   private static ContractResult feed(GrpcExchange grpc, Read read, PageDeadline deadline) {
     WatchChangesRequest.Builder watch =
         WatchChangesRequest.newBuilder()
+            .setAllowOmittedBefore(true)
             .setTable(read.table())
             .setFrom(read.argument().isEmpty() ? "start" : read.argument());
     List<Item> items = new ArrayList<>();

@@ -187,7 +187,12 @@ final class HttpDriver implements Driver {
     String position = from;
     for (int polls = 0; polls < DriverItemConverter.FEED_PAGES_MAX; polls++) {
       JsonNode page =
-          http.json("GET", table + "/changes" + query("from", position, "waitMillis", "0"), "");
+          http.json(
+              "GET",
+              table
+                  + "/changes"
+                  + query("from", position, "waitMillis", "0", "allowOmittedBefore", "true"),
+              "");
       position = text(page, "position");
       if (page.path("changes").isEmpty()) {
         return ContractResult.ok(items, position);
@@ -203,7 +208,8 @@ final class HttpDriver implements Driver {
   /// Reads server-sent events up to an ID without data, which means that the feed has caught up.
   private static ContractResult stream(HttpExchange http, String table, String from) {
     List<Item> items = new ArrayList<>();
-    try (InputStream body = http.events(table + "/changes" + query("from", from))) {
+    try (InputStream body =
+        http.events(table + "/changes" + query("from", from, "allowOmittedBefore", "true"))) {
       PageDeadline deadline = http.limitPages(body);
       BufferedReader lines =
           new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));

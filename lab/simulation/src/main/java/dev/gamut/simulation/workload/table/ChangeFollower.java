@@ -9,6 +9,7 @@ import dev.gamut.client.core.TableChange;
 import dev.gamut.client.core.call.ChangeReader;
 import dev.gamut.client.core.call.ClientCore;
 import dev.gamut.model.ChangePosition;
+import dev.gamut.model.FollowedTables;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
@@ -29,6 +30,7 @@ public final class ChangeFollower extends LogicalProcess {
   private static final long PAUSE_NANOS_MAX = 3 * SECOND;
 
   private final String table;
+  private final boolean omitsOldValues;
 
   /// Clients inside nodes, for who reads by pages; none for who has a client of its own.
   private final List<ClientCore> gateways;
@@ -47,6 +49,7 @@ public final class ChangeFollower extends LogicalProcess {
     super(seat, entropy);
     this.table = table.name();
     this.gateways = gateways;
+    this.omitsOldValues = FollowedTables.omitsOldValues(table);
     this.position = entropy.chance(0.5) ? ChangePosition.START : ChangePosition.NOW;
     // The first changes may be gone already.
     this.isFromStart =
@@ -158,6 +161,24 @@ public final class ChangeFollower extends LogicalProcess {
   }
 
   private void take(TableChange change) {
+    if (change.isBeforeOmitted()) {
+      Invariant.check(omitsOldValues, "%s of %s lacks its old value", change.key(), table);
+      Invariant.check(
+          change.after() == null
+              || !version(change.after()).equals(known.get(change.key()))
+              || load.isConverted(),
+          "no change comes twice: %s of %s became %s again",
+          change.key(),
+          table,
+          version(change.after()));
+    } else {
+      checkReplaced(change);
+    }
+    known.put(change.key(), version(change.after()));
+    position = change.position();
+  }
+
+  private void checkReplaced(TableChange change) {
     Version before = version(change.before());
     Version last = known.get(change.key());
     boolean isKnown = last != null || isFromStart;
@@ -180,8 +201,6 @@ public final class ChangeFollower extends LogicalProcess {
           table,
           version(replaced));
     }
-    known.put(change.key(), version(change.after()));
-    position = change.position();
   }
 
   private static Version version(@Nullable Item item) {

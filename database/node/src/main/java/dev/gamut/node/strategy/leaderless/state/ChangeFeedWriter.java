@@ -142,8 +142,9 @@ public final class ChangeFeedWriter {
     if (before.isEmpty()) {
       feed.startBackfill();
     }
-    if (record instanceof LeaderlessLogRecord.KeepChanges(long millis, boolean isKeysOnly)) {
-      feed.setRetention(millis, isKeysOnly, before, entry, batch);
+    if (record instanceof LeaderlessLogRecord.KeepChanges keep) {
+      feed.setRetention(
+          keep.forMillis(), keep.isKeysOnly(), keep.omitsOldValues(), before, entry, batch);
     }
     feed.applied(
         record instanceof LeaderlessLogRecord.Expire of ? at(entry, of) : entry, before, batch);
