@@ -1,5 +1,6 @@
 package dev.gamut.bench.api;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,15 @@ public interface ApiClient extends AutoCloseable {
 
   /// Returns the value, or null if the item does not exist.
   CompletableFuture<byte @Nullable []> get(int client, byte[] key);
+
+  /// Atomically writes the value to several items of one partition key.
+  default CompletableFuture<@Nullable Void> transact(
+      int client, List<Target> targets, byte[] key, byte[] value) {
+    throw new UnsupportedOperationException("this API has no transaction workload");
+  }
+
+  /// The table and sort key of one item of a transaction.
+  record Target(String table, String sortKey) {}
 
   @Override
   void close();

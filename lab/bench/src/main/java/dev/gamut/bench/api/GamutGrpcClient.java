@@ -17,6 +17,10 @@ public final class GamutGrpcClient implements ApiClient {
   private static final MethodDescriptor<UnknownFieldSet, UnknownFieldSet> GET =
       Protobuf.unary("gamut.v1.Gamut/Get");
 
+  /// items = 1, repeated, each with put = 1. A key has sort_key = 2.
+  private static final MethodDescriptor<UnknownFieldSet, UnknownFieldSet> TRANSACT =
+      Protobuf.unary("gamut.v1.Gamut/Transact");
+
   private final GrpcChannels channels = new GrpcChannels();
   private final byte[] table;
 
@@ -37,6 +41,21 @@ public final class GamutGrpcClient implements ApiClient {
     return channels
         .call(client, GET, Protobuf.message(table, nested(key)))
         .thenApply(GamutGrpcClient::value);
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> transact(
+      int client, List<Target> targets, byte[] key, byte[] value) {
+    byte[] bytes = nested(value);
+    UnknownFieldSet request = Protobuf.message();
+    for (Target target : targets) {
+      byte[] name = target.table().getBytes(StandardCharsets.UTF_8);
+      byte[] sortKey = target.sortKey().getBytes(StandardCharsets.UTF_8);
+      UnknownFieldSet put =
+          Protobuf.message(name, Protobuf.message(key, sortKey).toByteArray(), bytes);
+      request = Protobuf.with(request, 1, Protobuf.message(put.toByteArray()).toByteString());
+    }
+    return channels.call(client, TRANSACT, request).thenApply(_ -> null);
   }
 
   private static byte[] nested(byte[] firstField) {

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -20,6 +21,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
@@ -34,6 +37,12 @@ public abstract class ClientSystem implements SystemUnderTest {
 
   private static final int BATCH_BYTES_MAX = 256 << 10;
   private static final Duration BATCH_RETRY_TIME = Duration.ofMinutes(2);
+
+  private static final int VERIFIED_KEYS = 20;
+  private static final long VERIFICATION_SECONDS = 30;
+
+  /// The number of items that a transaction writes.
+  protected static final int TRANSACTION_ITEMS = 3;
 
   /// An item of a bulk load.
   @SuppressWarnings("ArrayRecordComponent") // Never compared, and too frequent to copy.
@@ -56,6 +65,14 @@ public abstract class ClientSystem implements SystemUnderTest {
   /// every peer is asked this.
   protected CompletableFuture<@Nullable Void> transact(
       OperationType work, int client, byte[] key, byte[] value) {
+    throw new UnsupportedOperationException(name() + " does not support workload " + work.label());
+  }
+
+  /// Reads one of the items that [#transact] writes for a key; null if it does not exist.
+  ///
+  /// @param item from 0 to [#TRANSACTION_ITEMS], exclusive
+  protected CompletableFuture<byte @Nullable []> getTransacted(
+      OperationType work, byte[] key, int item) {
     throw new UnsupportedOperationException(name() + " does not support workload " + work.label());
   }
 
@@ -142,6 +159,37 @@ public abstract class ClientSystem implements SystemUnderTest {
         };
     LoadPlan own = load.withKeys(keys(load));
     return own.perSecond() > 0 ? FixedRateLoad.run(own, operation) : ClosedLoop.run(own, operation);
+  }
+
+  /// Writes new values with the operation of the workload, and compares what is read afterwards. A
+  /// load alone would also count requests that are acknowledged without having any effect.
+  @Override
+  public final Optional<String> verify(OperationType work, LoadPlan load)
+      throws InterruptedException {
+    boolean isTransaction =
+        work == OperationType.TRANSACTION || work == OperationType.TRANSACTION_ACROSS;
+    if (!isTransaction && work != OperationType.PUT) {
+      return Optional.empty();
+    }
+    int keys = keys(load);
+    try {
+      for (long i = 0; i < VERIFIED_KEYS; i++) {
+        byte[] key = key(i * keys / VERIFIED_KEYS);
+        byte[] value = value(key, load.valueSize());
+        (isTransaction ? transact(work, 0, key, value) : put(0, key, value))
+            .get(VERIFICATION_SECONDS, TimeUnit.SECONDS);
+        for (int item = 0; item < (isTransaction ? TRANSACTION_ITEMS : 1); item++) {
+          var read = isTransaction ? getTransacted(work, key, item) : get(0, key);
+          if (!Arrays.equals(value, read.get(VERIFICATION_SECONDS, TimeUnit.SECONDS))) {
+            String name = new String(key, StandardCharsets.US_ASCII);
+            return Optional.of("an acknowledged write of " + name + " cannot be read");
+          }
+        }
+      }
+    } catch (ExecutionException | TimeoutException failure) {
+      return Optional.of("cannot verify the writes: " + failure);
+    }
+    return Optional.empty();
   }
 
   private CompletableFuture<Boolean> lock(int client) {

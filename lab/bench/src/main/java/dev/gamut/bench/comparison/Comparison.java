@@ -32,6 +32,9 @@ import java.util.function.Consumer;
 /// Runs systems under the same load in turns. All of them run all the time, so each is measured
 /// beside the others' idling; only one at a time is under load, and its round begins once the
 /// others have come to rest: what they compile and compact after their own would cost it.
+///
+/// Systems can share a cluster, such as two APIs or two tables of Gamut. They then share its
+/// warm-up, in which they take turns, so that the nodes compile the code of all of them.
 public final class Comparison {
   /// At rest: less than this share of a core. Three idle nodes use up to half of it.
   private static final double REST = 0.10;
@@ -40,6 +43,13 @@ public final class Comparison {
 
   /// Compaction can continue for minutes after a large load.
   private static final int RESTS_AFTER_LOAD_MAX = 300;
+
+  /// A longer warm-up is divided, so that the systems of a cluster alternate.
+  private static final Duration WARM_UP_TURNS_MAX = Duration.ofSeconds(10);
+
+  /// An open loop is preceded by this fraction of its duration, unmeasured: smaller batches take
+  /// paths that a closed loop has not compiled.
+  private static final int SETTLING_DIVISOR = 5;
 
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -61,19 +71,28 @@ public final class Comparison {
 
   /// The peers must have been started.
   public ComparisonReport run() throws IOException, InterruptedException {
-    for (SystemUnderTest cluster : clusters()) {
-      fill(cluster);
+    for (SystemUnderTest data : peers.stream().map(SystemUnderTest::dataSet).distinct().toList()) {
+      fill(data);
     }
     if (!awaitRest(clusters(), plan.rest(), RESTS_AFTER_LOAD_MAX)) {
       progress.accept("the systems are still busy after loading");
     }
     List<ComparisonReport.Row> rows = new ArrayList<>();
+    List<HalfRate> halfRates = new ArrayList<>();
     for (OperationType work : plan.works()) {
-      rows.add(new ComparisonReport.Row(work, measure(work), takeovers(work)));
+      List<SystemUnderTest> systems = peers.stream().filter(peer -> peer.runs(work)).toList();
+      ComparisonReport.Row row =
+          new ComparisonReport.Row(work, measure(work, systems), takeovers(work));
+      rows.add(row);
+      Measured peer = ComparisonReport.first(row, false);
+      // A system that failed has no throughput that could be halved.
+      if (plan.halfRate().isPositive() && peer != null && peer.failures() == 0) {
+        halfRates.add(measureAtHalfRate(work, systems, peer.perSecond()));
+      }
     }
     List<ComparisonReport.Contestant> systems =
         peers.stream().map(ComparisonReport.Contestant::of).toList();
-    return new ComparisonReport(plan, BenchmarkHost.describe(), systems, rows);
+    return new ComparisonReport(plan, BenchmarkHost.describe(), systems, rows, halfRates, null);
   }
 
   private List<SystemUnderTest> clusters() {
@@ -103,22 +122,21 @@ public final class Comparison {
     return plan.load().seeded(++seed);
   }
 
-  private Map<String, Measured> measure(OperationType work)
+  private Map<String, Measured> measure(OperationType work, List<SystemUnderTest> systems)
       throws IOException, InterruptedException {
-    Map<String, List<Round>> rounds = new LinkedHashMap<>();
-    Map<String, Duration> warmUps = new LinkedHashMap<>();
     applications.clear();
-    for (SystemUnderTest peer : peers) {
-      if (work.isApplication()) {
+    if (work.isApplication()) {
+      for (SystemUnderTest peer : systems) {
         progress.accept("loading: " + peer.name() + " " + work.label());
         applications.put(
             peer.name(), ApplicationLoad.prepare(peer.application(), work, plan.load()));
       }
-      progress.accept("warming up: " + peer.name() + " " + work.label());
-      warmUps.put(peer.name(), plan.warmUp().run(slice -> warmUp(peer, work, slice)));
     }
+    Map<String, Duration> warmUps = warmUp(work, systems);
+    Map<String, List<Round>> rounds = new LinkedHashMap<>();
     for (int i = 0; i < plan.rounds(); i++) {
-      for (SystemUnderTest peer : peers) {
+      for (SystemUnderTest peer : systems) {
+        awaitRest(peer);
         Round round = round(peer, work, nextLoad());
         rounds.computeIfAbsent(peer.name(), _ -> new ArrayList<>()).add(round);
         progress.accept(
@@ -133,19 +151,48 @@ public final class Comparison {
       }
     }
     Map<String, Measured> measured = new LinkedHashMap<>();
-    rounds.forEach(
-        (name, all) ->
-            measured.put(name, Measured.of(all, Objects.requireNonNull(warmUps.get(name)))));
-    for (Map.Entry<String, ApplicationLoad> each : applications.entrySet()) {
-      Optional<String> violation = each.getValue().verify();
-      String name = each.getKey();
-      violation.ifPresent(why -> measured.computeIfPresent(name, (_, all) -> all.failing(why)));
-      progress.accept(
-          Text.format(
-              "%s %s: %s: %s",
-              name, work.label(), violation.orElse("verified"), each.getValue().summary()));
+    for (SystemUnderTest peer : systems) {
+      Measured result =
+          Measured.of(
+              Objects.requireNonNull(rounds.get(peer.name())),
+              Objects.requireNonNull(warmUps.get(peer.name())));
+      measured.put(peer.name(), verify(peer, work).map(result::failing).orElse(result));
     }
     return measured;
+  }
+
+  private Optional<String> verify(SystemUnderTest peer, OperationType work)
+      throws IOException, InterruptedException {
+    ApplicationLoad application = applications.get(peer.name());
+    if (application == null) {
+      return peer.verify(work, nextLoad());
+    }
+    Optional<String> violation = application.verify();
+    progress.accept(
+        Text.format(
+            "%s %s: %s: %s",
+            peer.name(), work.label(), violation.orElse("verified"), application.summary()));
+    return violation;
+  }
+
+  private HalfRate measureAtHalfRate(
+      OperationType work, List<SystemUnderTest> systems, double peerPerSecond)
+      throws IOException, InterruptedException {
+    LoadPlan load = HalfRate.load(plan.load(), peerPerSecond, plan.halfRate());
+    LoadPlan settling = load.lasting(plan.halfRate().dividedBy(SETTLING_DIVISOR));
+    Map<String, Round> rounds = new LinkedHashMap<>();
+    for (SystemUnderTest peer : systems) {
+      awaitRest(peer);
+      peer.prepare();
+      reportFailures(peer.load(work, settling.seeded(++seed)));
+      Round round = round(peer, work, load.seeded(++seed));
+      rounds.put(peer.name(), round);
+      progress.accept(
+          Text.format(
+              "%s %s at %d/s: p99 %.2f ms",
+              peer.name(), work.label(), load.perSecond(), round.load().p99Micros() / 1e3));
+    }
+    return new HalfRate(work, load, rounds);
   }
 
   private LoadResult load(SystemUnderTest peer, OperationType work, LoadPlan load)
@@ -154,36 +201,79 @@ public final class Comparison {
     return application == null ? peer.load(work, load) : application.run(load);
   }
 
-  private CpuBreakdown warmUp(SystemUnderTest peer, OperationType work, Duration duration)
+  /// Warms up each cluster once, and returns the durations by the names of its systems.
+  private Map<String, Duration> warmUp(OperationType work, List<SystemUnderTest> systems)
       throws IOException, InterruptedException {
-    List<Long> nodes = peer.cluster().processes();
+    Map<String, Duration> warmUps = new LinkedHashMap<>();
+    for (SystemUnderTest cluster : clusters()) {
+      List<SystemUnderTest> own =
+          systems.stream().filter(peer -> peer.cluster().equals(cluster)).toList();
+      List<String> names = own.stream().map(SystemUnderTest::name).toList();
+      if (!own.isEmpty()) {
+        progress.accept("warming up: " + String.join(", ", names) + " " + work.label());
+        Duration duration = plan.warmUp().run(slice -> warmUp(own, work, slice));
+        names.forEach(name -> warmUps.put(name, duration));
+      }
+    }
+    return warmUps;
+  }
+
+  /// Divides a slice of the warm-up among the systems of one cluster.
+  private CpuBreakdown warmUp(List<SystemUnderTest> systems, OperationType work, Duration slice)
+      throws IOException, InterruptedException {
+    List<Long> nodes = systems.getFirst().cluster().processes();
     ThreadCpu before = ThreadCpu.read(nodes);
-    // A closed loop, because a cold JVM may not sustain the rate.
-    LoadResult result = load(peer, work, nextLoad().lasting(duration).atRate(0));
-    CpuBreakdown used =
-        new CpuBreakdown(ThreadCpu.read(nodes).secondsSince(before), result.operations());
+    long turns = systems.size() * Math.ceilDiv(slice.toNanos(), WARM_UP_TURNS_MAX.toNanos());
+    long operations = 0;
+    for (int turn = 0; turn < turns; turn++) {
+      SystemUnderTest peer = systems.get(turn % systems.size());
+      peer.prepare();
+      // A closed loop, because a cold JVM may not sustain the rate.
+      LoadResult result = load(peer, work, nextLoad().lasting(slice.dividedBy(turns)).atRate(0));
+      operations += result.operations();
+      reportFailures(result);
+    }
+    CpuBreakdown used = new CpuBreakdown(ThreadCpu.read(nodes).secondsSince(before), operations);
     progress.accept(
-        Text.format("  %.0f/s, JIT compilers %.0f %%", result.perSecond(), used.percent(Role.JIT)));
-    if (result.failures() > 0) {
+        Text.format(
+            "  %.0f/s, JIT compilers %.0f %%",
+            operations * 1e9 / slice.toNanos(), used.percent(Role.JIT)));
+    return used;
+  }
+
+  private void reportFailures(LoadResult warmUp) {
+    if (warmUp.failures() > 0) {
       progress.accept(
           Text.format(
               "  %d operations failed during the warm-up: %s",
-              result.failures(), result.firstFailure().orElse("")));
+              warmUp.failures(), warmUp.firstFailure().orElse("")));
     }
-    return used;
   }
 
   private Round round(SystemUnderTest peer, OperationType work, LoadPlan load)
       throws IOException, InterruptedException {
-    awaitRest(peer);
+    List<SystemUnderTest> others =
+        clusters().stream().filter(other -> !other.equals(peer.cluster())).toList();
+    return round(peer, () -> load(peer, work, load), others);
+  }
+
+  /// The load of one round.
+  interface Load {
+    LoadResult run() throws IOException, InterruptedException;
+  }
+
+  /// Runs a load immediately, and measures the CPU time of the system and of the other clusters.
+  static Round round(SystemUnderTest peer, Load load, List<SystemUnderTest> others)
+      throws IOException, InterruptedException {
+    peer.prepare();
     List<Long> nodes = peer.cluster().processes();
     ThreadCpu threadsBefore = ThreadCpu.read(nodes);
     double serversBefore = peer.cpuSeconds();
-    double othersBefore = othersCpuSeconds(peer);
+    double othersBefore = cpuSeconds(others);
     double clientBefore = peer.clientCpuSeconds();
     StealTime stealBefore = StealTime.read();
     long begun = System.nanoTime();
-    LoadResult result = load(peer, work, load);
+    LoadResult result = load.run();
     double seconds = (System.nanoTime() - begun) / 1e9;
     StealTime steal = StealTime.read().minus(stealBefore);
     peer.cluster().requireRunning();
@@ -192,7 +282,7 @@ public final class Comparison {
         result,
         (peer.clientCpuSeconds() - clientBefore) * 1e6 / operations,
         (peer.cpuSeconds() - serversBefore) * 1e6 / operations,
-        (othersCpuSeconds(peer) - othersBefore) / seconds,
+        (cpuSeconds(others) - othersBefore) / seconds,
         new CpuBreakdown(ThreadCpu.read(nodes).secondsSince(threadsBefore), result.operations()),
         steal);
   }
@@ -226,10 +316,6 @@ public final class Comparison {
     return false;
   }
 
-  private double othersCpuSeconds(SystemUnderTest peer) {
-    return cpuSeconds(clusters().stream().filter(other -> !other.equals(peer.cluster())).toList());
-  }
-
   private static double cpuSeconds(List<SystemUnderTest> clusters) {
     return clusters.stream().mapToDouble(SystemUnderTest::cpuSeconds).sum();
   }
@@ -248,13 +334,14 @@ public final class Comparison {
   /// How two systems are compared.
   ///
   /// @param load what a round does, and how long
-  /// @param warmUp how long each system runs each work first, unmeasured
+  /// @param warmUp how long each cluster runs each work first, unmeasured
   /// @param rounds measured rounds a system and work; systems take turns, and medians are reported,
   ///   so that a slow minute of the machine strikes all
   /// @param rest how long the other systems must have been at rest before a round begins
   /// @param works what is measured, in this order
   /// @param lease for how long a lock stays with a holder that died
   /// @param pageCache how the operating system's page cache is limited, in words
+  /// @param halfRate the least duration of a [HalfRate] round; zero for none
   public record ComparisonPlan(
       LoadPlan load,
       WarmUp warmUp,
@@ -262,7 +349,8 @@ public final class Comparison {
       Duration rest,
       List<OperationType> works,
       Duration lease,
-      String pageCache) {
+      String pageCache,
+      Duration halfRate) {
     /// What Gamut's locks have unless they are told otherwise.
     private static final Duration LEASE = Duration.ofSeconds(10);
 
@@ -273,7 +361,11 @@ public final class Comparison {
         Duration rest,
         List<OperationType> works,
         String pageCache) {
-      this(load, warmUp, rounds, rest, works, LEASE, pageCache);
+      this(load, warmUp, rounds, rest, works, LEASE, pageCache, Duration.ZERO);
+    }
+
+    public ComparisonPlan withHalfRate(Duration duration) {
+      return new ComparisonPlan(load, warmUp, rounds, rest, works, lease, pageCache, duration);
     }
 
     public ComparisonPlan {

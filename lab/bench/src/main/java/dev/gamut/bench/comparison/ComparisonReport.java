@@ -19,13 +19,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a comparison found: a row a work, in it each system.
 ///
 /// @param host see [BenchmarkHost#describe()]
+/// @param rows the results after the warm-up
+/// @param cold null if new clusters were not measured
 public record ComparisonReport(
-    ComparisonPlan plan, Map<String, Object> host, List<Contestant> systems, List<Row> rows) {
+    ComparisonPlan plan,
+    Map<String, Object> host,
+    List<Contestant> systems,
+    List<Row> rows,
+    List<HalfRate> halfRates,
+    @Nullable ColdStart cold) {
   /// A system that took part.
   ///
   /// @param peakResidentMebibytes of its largest node; 0 if unknown
@@ -58,16 +66,31 @@ public record ComparisonReport(
   public record Row(
       OperationType work, Map<String, Measured> byName, Map<String, Takeover> takeovers) {}
 
+  public ComparisonReport with(ColdStart measured) {
+    return new ComparisonReport(plan, host, systems, rows, halfRates, measured);
+  }
+
   public boolean isRight() {
-    return rows.stream()
-        .flatMap(row -> row.byName().values().stream())
-        .allMatch(measured -> measured.failures() == 0);
+    return halfRates.stream().allMatch(HalfRate::isRight)
+        && Stream.concat(rows.stream(), cold == null ? Stream.empty() : Stream.of(cold.row()))
+            .flatMap(row -> row.byName().values().stream())
+            .allMatch(measured -> measured.failures() == 0);
   }
 
   /// Rows of `work`, `gamut`, `peer` (right answers a second) and `ratio`; the rest in detail.
   public Map<String, Object> toMap() {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("rows", rows.stream().map(ComparisonReport::toMap).toList());
+    if (!halfRates.isEmpty()) {
+      fields.put("halfRate", halfRates.stream().map(HalfRate::toMap).toList());
+    }
+    if (cold != null) {
+      Map<String, Object> row = toMap(cold.row());
+      row.put("rounds", cold.rounds());
+      row.put("seconds", cold.seconds());
+      row.put("startSeconds", cold.startSeconds());
+      fields.put("cold", row);
+    }
     LoadPlan load = plan.load();
     fields.put("clients", load.clients());
     fields.put("keys", load.keys());
@@ -112,7 +135,7 @@ public record ComparisonReport(
   }
 
   /// Returns the results of the first Gamut client, or of the system that it is compared with.
-  private static @Nullable Measured first(Row row, boolean ofGamut) {
+  static @Nullable Measured first(Row row, boolean ofGamut) {
     for (Map.Entry<String, Measured> entry : row.byName().entrySet()) {
       if (isGamut(entry.getKey()) == ofGamut) {
         return entry.getValue();
@@ -149,7 +172,7 @@ public record ComparisonReport(
     LoadPlan load = plan.load();
     text.append(
         Text.format(
-            "%s, %d-byte keys (%d of them), %d-byte values; medians of %d rounds of %.0f s%n%n",
+            "%s, %d-byte keys (%d of them), %d-byte values; medians of %d rounds of %.1f s%n%n",
             load.perSecond() > 0
                 ? "open loop at " + load.perSecond() + " op/s"
                 : load.clients() + " clients",
@@ -158,11 +181,45 @@ public record ComparisonReport(
             load.valueSize(),
             plan.rounds(),
             load.duration().toMillis() / 1e3));
+    appendHeading(text);
+    rows.forEach(row -> append(text, row));
+    if (!halfRates.isEmpty()) {
+      text.append(
+          Text.format(
+              "%nLatency in an open loop at half the other system's throughput, from when each"
+                  + " request was due:%n%s%n",
+              HalfRate.heading(this::padded)));
+      halfRates.stream()
+          .flatMap(rate -> rate.lines(this::padded).stream())
+          .forEach(line -> text.append(Text.format("%s%n", line)));
+    }
+    if (cold != null) {
+      text.append(
+          Text.format(
+              "%nCold: the first %.0f s of a new cluster, with a warm client; medians of %d"
+                  + " clusters:%n",
+              cold.seconds(), cold.rounds()));
+      appendHeading(text);
+      append(text, cold.row());
+      text.append(Text.format("seconds until a cluster served: %s%n", cold.startSeconds()));
+    }
+    text.append(Text.format("%nCPU time is that of the client + all nodes."));
+    notes().forEach(note -> text.append(Text.format("%n%s", note)));
+    return text.toString();
+  }
+
+  /// Pads a name to the width of the longest system name.
+  private String padded(String name) {
+    int width = systems.stream().mapToInt(each -> each.name().length()).reduce(10, Math::max);
+    return name + " ".repeat(Math.max(0, width - name.length()));
+  }
+
+  private void appendHeading(StringBuilder text) {
     text.append(
         Text.format(
-            "%-18s %-10s %8s %17s %8s %8s %8s %8s %15s %6s %6s %7s%n",
+            "%-18s %s %8s %17s %8s %8s %8s %8s %15s %6s %6s %7s%n",
             "work",
-            "system",
+            padded("system"),
             "op/s",
             "lowest–highest",
             "p50 ms",
@@ -173,10 +230,6 @@ public record ComparisonReport(
             "ratio",
             "JIT %",
             "steal %"));
-    rows.forEach(row -> append(text, row));
-    text.append(Text.format("%nCPU time is that of the client + all nodes."));
-    notes().forEach(note -> text.append(Text.format("%n%s", note)));
-    return text.toString();
   }
 
   /// Returns the lines below the table, which end with the warnings.
@@ -202,16 +255,16 @@ public record ComparisonReport(
     return notes;
   }
 
-  private static void append(StringBuilder text, Row row) {
+  private void append(StringBuilder text, Row row) {
     Map<String, Double> ratios = ratios(row);
     for (Map.Entry<String, Measured> entry : row.byName().entrySet()) {
       Measured m = entry.getValue();
       Double ratio = ratios.get(entry.getKey());
       String line =
           Text.format(
-              "%-18s %-10s %8.0f %8.0f–%-8.0f %8.2f %8.2f %8s %8.0f %6.0f + %-6.0f %6s %6.0f %7.0f",
+              "%-18s %s %8.0f %8.0f–%-8.0f %8.2f %8.2f %8s %8.0f %6.0f + %-6.0f %6s %6.0f %7.0f",
               row.work().label(),
-              entry.getKey(),
+              padded(entry.getKey()),
               m.perSecond(),
               m.lowest(),
               m.highest(),
@@ -319,14 +372,14 @@ public record ComparisonReport(
     /// @param clientCpuMicros processor time of this process an operation
     /// @param serverCpuMicros processor time of all its nodes an operation
     /// @param othersCores what the other systems used meanwhile, in cores
-    record Round(
+    public record Round(
         LoadResult load,
         double clientCpuMicros,
         double serverCpuMicros,
         double othersCores,
         CpuBreakdown threads,
         StealTime steal) {
-      static double median(List<Round> rounds, ToDoubleFunction<Round> of) {
+      static <T> double median(List<T> rounds, ToDoubleFunction<T> of) {
         double[] sorted = rounds.stream().mapToDouble(of).sorted().toArray();
         int middle = sorted.length / 2;
         return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;

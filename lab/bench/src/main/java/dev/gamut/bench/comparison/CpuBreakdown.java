@@ -30,13 +30,13 @@ public record CpuBreakdown(Map<Role, Double> seconds, long operations) {
   }
 
   /// Returns a role's share of the CPU time, rounded to one decimal.
-  double percent(Role role) {
+  public double percent(Role role) {
     double total = seconds.values().stream().mapToDouble(Double::doubleValue).sum();
     return total == 0 ? 0 : rounded(100 * seconds.getOrDefault(role, 0.0) / total, 10);
   }
 
   /// Returns a warning if the nodes were still compiling.
-  Optional<String> warning(String measurement) {
+  public Optional<String> warning(String measurement) {
     if (percent(Role.JIT) <= JIT_PERCENT_MAX) {
       return Optional.empty();
     }

@@ -10,9 +10,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A system under comparison: its nodes on this machine, and a client that puts load on them.
@@ -35,6 +37,21 @@ public interface SystemUnderTest extends AutoCloseable {
 
   /// Repeats one kind of operation, for the duration of the load.
   LoadResult load(OperationType work, LoadPlan load) throws IOException, InterruptedException;
+
+  /// Returns whether it takes part in a workload of the comparison.
+  default boolean runs(OperationType work) {
+    return true;
+  }
+
+  /// Prepares for a load outside of the measured time, for example by connecting to a new leader.
+  default void prepare() throws IOException, InterruptedException {}
+
+  /// Checks after the last round that the workload's writes can be read.
+  ///
+  /// @return the violation; empty if there is none, or if this system cannot check
+  default Optional<String> verify(OperationType work, LoadPlan load) throws InterruptedException {
+    return Optional.empty();
+  }
 
   /// Its locks. Not every peer is asked for them.
   default LockService locks() {
@@ -63,6 +80,19 @@ public interface SystemUnderTest extends AutoCloseable {
   /// Returns the system that started its nodes. Several clients can share one cluster.
   default SystemUnderTest cluster() {
     return this;
+  }
+
+  /// Returns the system that created its tables. Several clients can share them.
+  default SystemUnderTest dataSet() {
+    return this;
+  }
+
+  /// Returns the systems together with the owners of their clusters and tables, which come first.
+  static List<SystemUnderTest> inStartOrder(List<SystemUnderTest> systems) {
+    return systems.stream()
+        .flatMap(system -> Stream.of(system.cluster(), system.dataSet(), system))
+        .distinct()
+        .toList();
   }
 
   /// Ends the processes it started and removes their data.

@@ -30,6 +30,14 @@ public record WarmUp(Duration slice, int slicesMax) {
     return new WarmUp(duration, 1);
   }
 
+  /// Returns the warm-up that ends with the compilation, or after the last slice within the limit.
+  public static WarmUp untilCompiled(Duration limit) {
+    Duration slice = UNTIL_COMPILED.slice();
+    return limit.compareTo(slice) < 0
+        ? fixed(limit)
+        : new WarmUp(slice, (int) limit.dividedBy(slice));
+  }
+
   /// Warms a system up, and returns for how long.
   Duration run(Load load) throws IOException, InterruptedException {
     int slices = 0;

@@ -194,11 +194,20 @@ public final class EtcdSystem extends ClientSystem {
       return count(client);
     }
     UnknownFieldSet puts = Protobuf.message();
-    for (String number : List.of("1", "2", "3")) {
-      ByteString own = ByteString.copyFrom(key).concat(ByteString.copyFromUtf8(number));
-      puts = withPut(puts, own, ByteString.copyFrom(value));
+    for (int item = 0; item < TRANSACTION_ITEMS; item++) {
+      puts = withPut(puts, itemKey(key, item), ByteString.copyFrom(value));
     }
     return call(client, EtcdProtocol.TXN, puts).thenApply(_ -> null);
+  }
+
+  @Override
+  protected CompletableFuture<byte @Nullable []> getTransacted(
+      OperationType work, byte[] key, int item) {
+    return get(0, itemKey(key, item).toByteArray());
+  }
+
+  private static ByteString itemKey(byte[] key, int item) {
+    return ByteString.copyFrom(key).concat(ByteString.copyFromUtf8(Integer.toString(item + 1)));
   }
 
   /// etcd does not add. As its clients do, this writes the next number if nobody has written since

@@ -53,6 +53,9 @@ public final class CassandraSystem extends LoadToolSystem {
   /// of 10,000 keys need no more.
   private static final int HEAP_MEBIBYTES = 2048;
 
+  /// With a smaller heap, garbage collection limits Cassandra, and a comparison favors Gamut.
+  public static final int HEAP_MEBIBYTES_MIN = 1536;
+
   /// The part of `file_cache_size` that Cassandra does not use for its chunk cache.
   private static final int RESERVED_CACHE_MEBIBYTES = 32;
 
@@ -82,11 +85,14 @@ public final class CassandraSystem extends LoadToolSystem {
     return Text.format(
         "three nodes, commitlog_sync batch, 1 token, a heap of %d MiB and a chunk cache of %d MiB"
             + " each; 3 replicas, reads and writes at QUORUM; its Java driver, prepared statements,"
-            + " connections to %s: %d",
+            + " connections to %s: %d%s",
         heapMebibytes,
         chunkCacheMebibytes,
         settings.spread() ? "each node" : "one node",
-        connections());
+        connections(),
+        heapMebibytes < HEAP_MEBIBYTES_MIN
+            ? "; warning: a heap below " + HEAP_MEBIBYTES_MIN + " MiB slows it down"
+            : "");
   }
 
   @Override

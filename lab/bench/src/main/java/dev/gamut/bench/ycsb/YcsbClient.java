@@ -1,9 +1,11 @@
 package dev.gamut.bench.ycsb;
 
 import dev.gamut.base.Text;
+import dev.gamut.bench.comparison.CpuBreakdown;
 import dev.gamut.bench.comparison.SystemUnderTest;
 import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
 import dev.gamut.bench.host.StealTime;
+import dev.gamut.bench.host.ThreadCpu;
 import dev.gamut.bench.ycsb.IntervalLogs.Window;
 import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import dev.gamut.iosystem.program.ExternalPrograms.NodeProcesses;
@@ -34,6 +36,10 @@ public final class YcsbClient {
   private final Path folder;
   private long inserted;
 
+  /// The nodes' threads at the end of the current run's warm-up. Cassandra has too many threads to
+  /// read them with each sample.
+  private ThreadCpu warmThreads = ThreadCpu.NONE;
+
   /// The CPU time used up to a time of the wall clock, which YCSB's logs use.
   record Sample(long millis, double clientSeconds, double serverSeconds, StealTime steal) {}
 
@@ -62,8 +68,9 @@ public final class YcsbClient {
       long stored = isLoad ? plan.records() : inserted;
       client.start(command(plan.propertiesOf(workload, stored)), Map.of(), output());
       long limitMillis = isLoad ? Long.MAX_VALUE : plan.runSeconds() * 1000L + OVERRUN_MILLIS;
-      samples = await(client, limitMillis, progress);
+      samples = await(client, isLoad ? 0 : plan.warmUpSeconds() * 1000L, limitMillis, progress);
     }
+    var threadSeconds = ThreadCpu.read(system.processes()).secondsSince(warmThreads);
     // YCSB exits with 0 after most errors.
     YcsbSummary summary =
         YcsbSummary.parse(Files.readString(output(), StandardCharsets.ISO_8859_1));
@@ -88,6 +95,7 @@ public final class YcsbClient {
         logs.failures(window),
         used(samples, window, Sample::clientSeconds) * 1e6 / Math.max(1, operations),
         used(samples, window, Sample::serverSeconds) * 1e6 / Math.max(1, operations),
+        new CpuBreakdown(threadSeconds, operations),
         new StealTime(
             used(samples, window, sample -> sample.steal().stolenTicks()),
             used(samples, window, sample -> sample.steal().totalTicks())),
@@ -113,14 +121,20 @@ public final class YcsbClient {
     return command;
   }
 
-  private List<Sample> await(NodeProcesses client, long limitMillis, Consumer<String> progress)
+  private List<Sample> await(
+      NodeProcesses client, long warmUpMillis, long limitMillis, Consumer<String> progress)
       throws IOException, InterruptedException {
     List<Sample> samples = new ArrayList<>();
     long started = System.currentTimeMillis();
     long reported = started;
+    boolean isWarm = false;
     while (true) {
       system.requireRunning();
       long now = System.currentTimeMillis();
+      if (!isWarm && now - started >= warmUpMillis) {
+        isWarm = true;
+        warmThreads = ThreadCpu.read(system.processes());
+      }
       Sample sample =
           new Sample(
               now, NodeProcesses.cpuSeconds(client.ids()), system.cpuSeconds(), StealTime.read());

@@ -9,6 +9,7 @@ import dev.gamut.bench.comparison.ComparisonReport.Contestant;
 import dev.gamut.bench.comparison.SystemUnderTest;
 import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
 import dev.gamut.bench.host.BenchmarkHost;
+import dev.gamut.bench.host.ThreadCpu.Role;
 import dev.gamut.bench.ycsb.YcsbResult.Latency;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,7 +29,7 @@ public final class YcsbComparison {
   /// Compaction after a large load can take many minutes.
   private static final int RESTS_MAX = 1800;
 
-  private static final String COLUMNS = "%-8s %-10s %8s %6s %15s %7s  %-17s %8s %8s %8s";
+  private static final String COLUMNS = "%-8s %-10s %8s %6s %15s %6s %7s  %-17s %8s %8s %8s";
 
   private final YcsbPlan plan;
   private final String pageCache;
@@ -146,7 +147,7 @@ public final class YcsbComparison {
             plan.seconds(),
             plan.warmUpSeconds()));
     Object[] heading =
-        "workload,system,op/s,ratio,CPU µs/op,steal %,operation,p50 ms,p99 ms,p99.9 ms"
+        "workload,system,op/s,ratio,CPU µs/op,JIT %,steal %,operation,p50 ms,p99 ms,p99.9 ms"
             .split(",", -1);
     lines.add(Text.format(COLUMNS, heading));
     rows.forEach(row -> lines.addAll(lines(row)));
@@ -154,6 +155,9 @@ public final class YcsbComparison {
     for (Row row : rows) {
       for (Map.Entry<String, YcsbResult> entry : row.results().entrySet()) {
         String measurement = entry.getKey() + " workload " + row.workload().label();
+        if (row.workload() != Workload.LOAD) {
+          entry.getValue().threads().warning(measurement).ifPresent(lines::add);
+        }
         entry.getValue().steal().warning(measurement).ifPresent(lines::add);
       }
     }
@@ -178,6 +182,7 @@ public final class YcsbComparison {
                         isFirst ? Text.format("%.0f", result.perSecond()) : "",
                         isFirst ? ratio.map(YcsbComparison::decimal).orElse("") : "",
                         isFirst ? cpu : "",
+                        isFirst ? Text.format("%.0f", result.threads().percent(Role.JIT)) : "",
                         isFirst ? Text.format("%.0f", result.steal().percent()) : "",
                         latency.operation(),
                         decimal(latency.p50Millis()),

@@ -3,7 +3,9 @@ package dev.gamut.bench.ycsb;
 import static dev.gamut.bench.report.MeasurementRounding.rounded;
 
 import dev.gamut.base.JsonFields;
+import dev.gamut.bench.comparison.CpuBreakdown;
 import dev.gamut.bench.host.StealTime;
+import dev.gamut.bench.host.ThreadCpu.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,11 +16,13 @@ import org.HdrHistogram.Histogram;
 /// @param perSecond successful operations per second
 /// @param clientCpuMicros the CPU time of the YCSB process per operation
 /// @param serverCpuMicros the CPU time of all nodes per operation
+/// @param threads the CPU time of the nodes' threads after the warm-up
 record YcsbResult(
     double perSecond,
     long failures,
     double clientCpuMicros,
     double serverCpuMicros,
+    CpuBreakdown threads,
     StealTime steal,
     List<Latency> latencies) {
 
@@ -52,6 +56,7 @@ record YcsbResult(
         "failures", failures,
         "clientCpuMicros", rounded(clientCpuMicros, 10),
         "serverCpuMicros", rounded(serverCpuMicros, 10),
+        "jitPercent", threads.percent(Role.JIT),
         "stealPercent", steal.percent(),
         "latencies", latencies.stream().map(Latency::toMap).toList());
   }

@@ -35,7 +35,8 @@ final class ComparisonTest {
           Duration.ofMillis(1),
           List.of(OperationType.PUT, OperationType.GET, OperationType.GET_ONE, OperationType.LOCK),
           LEASE,
-          "not limited");
+          "not limited",
+          Duration.ZERO);
 
   /// Who waits for a lock comes after the last one that did.
   private static final class QueuedLocks implements LockService {
@@ -225,7 +226,9 @@ final class ComparisonTest {
         List.of(new MapPeer("gamut", true), new MapPeer("other", false));
     ComparisonReport report = new Comparison(PLAN, systems, progress::add).run();
     List<?> rows = (List<?>) Objects.requireNonNull(report.toMap().get("rows"));
-    assertTrue(((Map<?, ?>) rows.get(0)).containsKey("ratio"), "puts succeed");
+    assertTrue(((Map<?, ?>) rows.get(3)).containsKey("ratio"), "locks succeed");
+    assertFalse(((Map<?, ?>) rows.get(0)).containsKey("ratio"), "puts cannot be read");
+    assertTrue(report.toText().contains("an acknowledged write of key"), report.toText());
     assertFalse(((Map<?, ?>) rows.get(1)).containsKey("ratio"), "gets fail");
     assertTrue(progress.toString().contains("failed during the warm-up"), progress.toString());
   }

@@ -1,5 +1,6 @@
 package dev.gamut.bench.loadtool;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.bench.comparison.SystemUnderTest.PeerSettings;
@@ -17,10 +18,23 @@ final class CassandraConfigurationTest {
     assertTrue(configuration(0).contains("file_cache_enabled: false"));
   }
 
+  @Test
+  void aHeapThatHandicapsCassandraIsReported() {
+    try (CassandraSystem small = system(768);
+        CassandraSystem enough = system(3072)) {
+      assertTrue(small.setting().contains("warning: a heap below 1536 MiB"), small.setting());
+      assertTrue(enough.setting().contains("a heap of 1536 MiB"), enough.setting());
+      assertFalse(enough.setting().contains("warning"), enough.setting());
+    }
+  }
+
+  private CassandraSystem system(int memoryMebibytes) {
+    return new CassandraSystem(
+        new PeerSettings(folder, folder.resolve("data"), 1, true, memoryMebibytes, _ -> {}));
+  }
+
   private String configuration(int memoryMebibytes) {
-    PeerSettings settings =
-        new PeerSettings(folder, folder.resolve("data"), 1, true, memoryMebibytes, _ -> {});
-    try (CassandraSystem system = new CassandraSystem(settings)) {
+    try (CassandraSystem system = system(memoryMebibytes)) {
       return system.configuration(0, List.of(7000, 9042));
     }
   }

@@ -4,8 +4,10 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.bench.ClosedLoop.LoadPlan;
 import dev.gamut.bench.OperationType;
+import dev.gamut.bench.api.ApiClient.Target;
 import dev.gamut.bench.application.ApplicationDatabase;
 import dev.gamut.bench.comparison.ClientSystem;
+import dev.gamut.bench.comparison.SystemUnderTest;
 import dev.gamut.bench.comparison.SystemUnderTest.LockService;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.local.LocalNode;
@@ -16,6 +18,7 @@ import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
+import dev.gamut.commands.bench.GamutVariants.Variant;
 import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import dev.gamut.iosystem.program.ExternalPrograms.NodeProcesses;
 import dev.gamut.model.Change;
@@ -27,12 +30,15 @@ import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockAnswer;
 import dev.gamut.server.config.MemberAddress;
+import dev.gamut.wire.NodeStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,39 +50,53 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Three Gamut nodes with their defaults, and one client on one loop. All works are on one table,
-/// but for transactions across partitions, which write to three, and for [GamutApplication].
+/// Three Gamut nodes with their defaults, one client on one loop, and the tables of one [Variant].
+/// All works are on one table, but for transactions across partitions, which write to three, and
+/// for [GamutApplication]. Further variants share the nodes and the client: see [#with].
 final class GamutSystem extends ClientSystem {
   static final String TABLE = "bench";
   private static final List<String> TABLES = List.of(TABLE, "bench2", "bench3");
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
+  private static final long LEADER_POLL_MILLIS = 20;
   private static final int BASELINE_KEYS_MAX = 10_000;
 
   private final Path folder;
-  private final Function<String, TableSpec> tables;
-  private final List<OperationType> works;
+  private final Variant variant;
   private final int memoryMebibytes;
+  private final String table;
+  private final List<Target> inOneTable;
+  private final List<Target> inThreeTables;
+
+  /// The system that starts and stops the nodes; null if this one does.
+  private final @Nullable GamutSystem owner;
+
   private boolean isBaseline;
   private @Nullable ScratchCluster cluster;
   private @Nullable TcpClient client;
   private @Nullable LockService locks;
   private @Nullable GamutApplication application;
 
-  /// @param tables one of a given name
-  /// @param works what it will be asked
   /// @param memoryMebibytes of each node; 0 for the default
-  GamutSystem(
-      Path folder,
-      Function<String, TableSpec> tables,
-      List<OperationType> works,
-      int memoryMebibytes) {
+  GamutSystem(Path folder, Variant variant, int memoryMebibytes) {
+    this(folder, variant, memoryMebibytes, null);
+  }
+
+  private GamutSystem(
+      Path folder, Variant variant, int memoryMebibytes, @Nullable GamutSystem owner) {
     this.folder = folder;
-    this.tables = tables;
-    this.works = works;
+    this.variant = variant;
     this.memoryMebibytes = memoryMebibytes;
+    this.owner = owner;
+    table = TABLE + variant.suffix();
+    inOneTable = TABLES.stream().map(name -> new Target(TABLE + variant.suffix(), name)).toList();
+    inThreeTables = TABLES.stream().map(name -> new Target(name + variant.suffix(), name)).toList();
+  }
+
+  /// Returns a system for another variant on the same nodes. Start it after this one.
+  GamutSystem with(Variant other) {
+    return new GamutSystem(folder, other, memoryMebibytes, this);
   }
 
   /// Makes this the system that another Gamut cluster is compared with. Call before [#start()].
@@ -92,7 +112,26 @@ final class GamutSystem extends ClientSystem {
 
   @Override
   public String name() {
-    return isBaseline ? "baseline" : "gamut";
+    return isBaseline ? "baseline" : "gamut" + suffix();
+  }
+
+  String suffix() {
+    return variant.suffix();
+  }
+
+  /// Returns the name of the table that puts and gets use.
+  String table() {
+    return table;
+  }
+
+  @Override
+  public boolean runs(OperationType work) {
+    return variant.works().contains(work);
+  }
+
+  @Override
+  public SystemUnderTest cluster() {
+    return owner == null ? this : owner;
   }
 
   @Override
@@ -103,38 +142,57 @@ final class GamutSystem extends ClientSystem {
 
   @Override
   public String setting() {
-    TableSpec table = tables.apply(TABLE);
-    int partitions = table.partitionCount();
-    Quorums quorums = table.quorums();
+    TableSpec spec = variant.tables().apply(table);
+    int partitions = spec.partitionCount();
+    Quorums quorums = spec.quorums();
+    String feed =
+        TableOptions.CHANGE_VALUES.of(spec) == null
+            ? ", with a change feed"
+            : ", with a change feed without old values";
     return Text.format(
-        "three nodes%s, every write synced, defaults; a %s table of %d %s%s%s%s",
-        memoryMebibytes == 0 ? "" : " of " + memoryMebibytes + " MiB",
-        table.strategy().label(),
+        "three nodes of %d MiB %s class cache, every write synced, defaults; a %s table of %d"
+            + " %s%s%s%s%s",
+        nodes().cluster().file().memoryMebibytes(),
+        hasClassCache() ? "with their" : "without a",
+        spec.strategy().label(),
         partitions,
         partitions == 1 ? "partition" : "partitions",
-        table.strategy().hasQuorums()
+        spec.strategy().hasQuorums()
             ? Text.format(
                 ", N=%d R=%d W=%d, %s",
-                table.replicaCount(), quorums.read(), quorums.write(), quorums.conflict().label())
-            : table.strategy() == StrategyKind.SINGLE_LEADER
-                ? ", acknowledged " + table.acknowledgement().mode().label()
+                spec.replicaCount(), quorums.read(), quorums.write(), quorums.conflict().label())
+            : spec.strategy() == StrategyKind.SINGLE_LEADER
+                ? ", acknowledged " + spec.acknowledgement().mode().label()
                 : "",
-        table.changesMillis() > 0 ? ", with a change feed" : "",
+        TableOptions.READS.of(spec) == null ? "" : ", with lease reads",
+        spec.changesMillis() > 0 ? feed : "",
         isBaseline ? ", at most " + BASELINE_KEYS_MAX + " keys, no indexes" : "");
+  }
+
+  /// Returns whether the nodes started with the AOT cache, on which cold results depend.
+  private boolean hasClassCache() {
+    return processes().stream()
+        .flatMap(id -> ProcessHandle.of(id).flatMap(node -> node.info().commandLine()).stream())
+        .anyMatch(command -> command.contains("-XX:AOTCache="));
   }
 
   @Override
   public void start() throws IOException, InterruptedException {
-    cluster =
-        memoryMebibytes == 0
-            ? ScratchCluster.start(folder)
-            : ScratchCluster.start(folder, 3, memoryMebibytes);
-    client = cluster.connect();
+    if (owner == null) {
+      cluster =
+          memoryMebibytes == 0
+              ? ScratchCluster.start(folder)
+              : ScratchCluster.start(folder, 3, memoryMebibytes);
+      client = cluster.connect();
+    } else {
+      cluster = owner.nodes();
+      client = owner.client();
+    }
     locks = new GamutLocks(client);
     // Other works are not to pay for tables that they do not use.
-    boolean isAcross = works.contains(OperationType.TRANSACTION_ACROSS);
-    for (String name : isAcross ? TABLES : List.of(TABLE)) {
-      Reply reply = client.ask(new Call.CreateTable(tables.apply(name), TIMEOUT_NANOS));
+    List<Target> used = runs(OperationType.TRANSACTION_ACROSS) ? inThreeTables : inOneTable;
+    for (String name : used.stream().map(Target::table).distinct().toList()) {
+      Reply reply = client.ask(new Call.CreateTable(variant.tables().apply(name), TIMEOUT_NANOS));
       if (!(reply instanceof Reply.Changed)) {
         throw new IOException("cannot create the benchmark table: " + reply);
       }
@@ -143,9 +201,42 @@ final class GamutSystem extends ClientSystem {
 
   /// Returns the addresses of the running nodes.
   List<MemberAddress> members() {
-    return Objects.requireNonNull(cluster, "not started").cluster().nodes().stream()
-        .map(LocalNode::member)
-        .toList();
+    return nodes().cluster().nodes().stream().map(LocalNode::member).toList();
+  }
+
+  /// Returns whether one node leads the whole table.
+  boolean hasOneLeader() {
+    TableSpec spec = variant.tables().apply(table);
+    return spec.partitionCount() == 1 && spec.strategy().ordersWrites();
+  }
+
+  /// Waits until a table that [#hasOneLeader()] has elected it, and returns it.
+  MemberAddress leader() throws IOException, InterruptedException {
+    Table found =
+        client().ask(new Call.GetTable(table, TIMEOUT_NANOS), Reply.TableIs.class).table();
+    long deadline = System.nanoTime() + TIMEOUT_NANOS;
+    while (System.nanoTime() - deadline < 0) {
+      for (Reply.MemberStatus member : client().members(TIMEOUT_NANOS)) {
+        NodeStatus status = member.status();
+        if (status != null && leads(status, found)) {
+          return members().stream()
+              .filter(address -> address.id().equals(status.node()))
+              .findAny()
+              .orElseThrow();
+        }
+      }
+      Thread.sleep(LEADER_POLL_MILLIS);
+    }
+    throw new SystemUnavailableException("table " + table + " has no leader");
+  }
+
+  private static boolean leads(NodeStatus node, Table table) {
+    return node.replicas().stream()
+        .anyMatch(replica -> replica.table().equals(table.id()) && replica.role().equals("leader"));
+  }
+
+  private ScratchCluster nodes() {
+    return Objects.requireNonNull(cluster, "not started");
   }
 
   private TcpClient client() {
@@ -154,7 +245,7 @@ final class GamutSystem extends ClientSystem {
 
   @Override
   protected CompletableFuture<@Nullable Void> put(int number, byte[] key, byte[] value) {
-    return write(put(TABLE, Key.of(Bytes.wrap(key)), value));
+    return write(put(table, Key.of(Bytes.wrap(key)), value));
   }
 
   @Override
@@ -164,7 +255,7 @@ final class GamutSystem extends ClientSystem {
       Value value = Value.bytes(Bytes.wrap(item.value()));
       entries.add(new Call.Entry(Key.of(Bytes.wrap(item.key())), value, new Condition.Always()));
     }
-    return write(new Call.PutMany(TABLE, entries, WriteTerms.within(TIMEOUT_NANOS)));
+    return write(new Call.PutMany(table, entries, WriteTerms.within(TIMEOUT_NANOS)));
   }
 
   private static Call.Put put(String table, Key key, byte[] value) {
@@ -179,15 +270,30 @@ final class GamutSystem extends ClientSystem {
     if (work == OperationType.CHANGE) {
       DocumentChange change = Change.add("count", 1).orCreate("{}");
       return write(
-          new Call.Update(TABLE, Key.of("counter"), change, new Condition.Always(), terms));
+          new Call.Update(table, Key.of("counter"), change, new Condition.Always(), terms));
     }
-    boolean isAcross = work == OperationType.TRANSACTION_ACROSS;
     List<Call.Part> parts = new ArrayList<>();
-    for (String table : TABLES) {
-      Key own = new Key(Bytes.wrap(key), Bytes.utf8(table));
-      parts.add(Call.Part.of(put(isAcross ? table : TABLE, own, value)));
+    for (Target target : targets(work)) {
+      parts.add(Call.Part.of(put(target.table(), key(key, target), value)));
     }
     return write(new Call.Transact(parts, terms));
+  }
+
+  /// Returns the items that a transaction of the workload writes.
+  List<Target> targets(OperationType work) {
+    return work == OperationType.TRANSACTION_ACROSS ? inThreeTables : inOneTable;
+  }
+
+  private static Key key(byte[] key, Target target) {
+    return new Key(Bytes.wrap(key), Bytes.utf8(target.sortKey()));
+  }
+
+  @Override
+  protected CompletableFuture<byte @Nullable []> getTransacted(
+      OperationType work, byte[] key, int item) {
+    Target target = targets(work).get(item);
+    Call.Get get = new Call.Get(target.table(), key(key, target), ReadTerms.within(TIMEOUT_NANOS));
+    return client().submit(get).thenApply(GamutSystem::value);
   }
 
   private CompletableFuture<@Nullable Void> write(Call write) {
@@ -217,7 +323,7 @@ final class GamutSystem extends ClientSystem {
   }
 
   private CompletableFuture<byte @Nullable []> get(byte[] key, ReadTerms terms) {
-    Call.Get get = new Call.Get(TABLE, Key.of(Bytes.wrap(key)), terms);
+    Call.Get get = new Call.Get(table, Key.of(Bytes.wrap(key)), terms);
     return client().submit(get).thenApply(GamutSystem::value);
   }
 
@@ -238,7 +344,7 @@ final class GamutSystem extends ClientSystem {
     if (application == null) {
       String[] addresses =
           members().stream().map(MemberAddress::frameAddress).toArray(String[]::new);
-      application = new GamutApplication(Gamut.connect(addresses), tables, !isBaseline);
+      application = new GamutApplication(Gamut.connect(addresses), variant.tables(), !isBaseline);
     }
     return application;
   }
@@ -265,6 +371,9 @@ final class GamutSystem extends ClientSystem {
   public void close() {
     if (application != null) {
       application.close();
+    }
+    if (owner != null) {
+      return;
     }
     if (client != null) {
       client.close();

@@ -6,6 +6,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.Text;
 import dev.gamut.bench.ClosedLoop.LoadPlan;
 import dev.gamut.bench.OperationType;
+import dev.gamut.bench.comparison.ColdStart;
 import dev.gamut.bench.comparison.Comparison;
 import dev.gamut.bench.comparison.Comparison.ComparisonPlan;
 import dev.gamut.bench.comparison.ComparisonReport;
@@ -19,9 +20,8 @@ import dev.gamut.cli.DataOptions;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.commands.bench.BenchmarkTableTarget.ItemOptions;
+import dev.gamut.commands.bench.GamutVariants.Variant;
 import dev.gamut.iosystem.program.ExternalPrograms;
-import dev.gamut.model.Acknowledgement;
-import dev.gamut.model.TableSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -78,6 +78,9 @@ import picocli.CommandLine.Option;
       "  gamut lab bench peers --against postgres --work booking,insert-unique",
       "  gamut lab bench peers --against baseline --work put-indexed  # cost of a unique index",
       "  gamut lab bench peers --api java,grpc,http",
+      "  gamut lab bench peers --work put,get --partitions 8,1 --reads quorum,lease",
+      "  gamut lab bench peers --work put --cold-rounds 3  # also the first 10 s of new clusters",
+      "  gamut lab bench peers --work put,get --half-rate-seconds 10",
       "  gamut lab bench peers --work put,get --rate 2000  # latency at a fixed rate",
       "  gamut lab bench peers --against baseline --work put --table change-feed",
       "  gamut lab bench peers --against baseline --work get --keys 10000000 --memory 768",
@@ -90,6 +93,12 @@ final class PeersCommand implements Callable<Integer> {
   private static final Duration REST = Duration.ofSeconds(1);
   private static final List<OperationType> DEFAULT_WORKS =
       List.of(OperationType.PUT, OperationType.GET, OperationType.GET_ONE, OperationType.LOCK);
+  private static final List<OperationType> GRPC_WORKS =
+      List.of(
+          OperationType.PUT,
+          OperationType.GET,
+          OperationType.TRANSACTION,
+          OperationType.TRANSACTION_ACROSS);
 
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private DataOptions data = new DataOptions();
@@ -130,11 +139,18 @@ final class PeersCommand implements Callable<Integer> {
       names = "--warm-up-seconds",
       paramLabel = "S",
       description = {
-        "Warm-up of each system before the first round of each workload.",
+        "Warm-up of each cluster before the first round of each workload. Gamut's APIs and tables"
+            + " take turns in it.",
         "Default: until the JIT compilers of its nodes use less than 3 percent of their CPU"
-            + " time, from 20 to 240 seconds; 60 on systems other than Linux."
+            + " time, for at least 20 seconds; 60 on systems other than Linux."
       })
   private @Nullable Integer warmUpSeconds;
+
+  @Option(
+      names = "--max-warm-up-seconds",
+      paramLabel = "S",
+      description = "Upper limit of the default warm-up. Default: 240.")
+  private @Nullable Integer maxWarmUpSeconds;
 
   @Option(
       names = "--work",
@@ -161,12 +177,6 @@ final class PeersCommand implements Callable<Integer> {
       paramLabel = "gamut|PEER",
       description = "Measure only this system. Default: both, in alternating rounds.")
   private String only = "both";
-
-  @Option(
-      names = "--partitions",
-      paramLabel = "N",
-      description = "Partitions of Gamut's table. Default: 4.")
-  private int partitions = 4;
 
   @Option(
       names = "--channels",
@@ -197,17 +207,11 @@ final class PeersCommand implements Callable<Integer> {
       paramLabel = "java|grpc|http",
       split = ",",
       description =
-          "The Gamut APIs to measure, in alternating rounds on one cluster. grpc and http"
-              + " (HTTP/2) support only put and get. Default: java.")
+          "The Gamut APIs to measure, in alternating rounds on one cluster. http (HTTP/2)"
+              + " supports only put and get, and grpc also the two transactions. Default: java.")
   private List<String> apis = List.of("java");
 
-  @Option(
-      names = "--table",
-      paramLabel = "plain|change-feed|async|consensus",
-      description =
-          "Gamut's table: the one that matches the other system, the same with a change feed, an"
-              + " async single-leader table, or a consensus table. Default: plain.")
-  private String table = "plain";
+  @Mixin private GamutVariants variants = new GamutVariants();
 
   @Option(
       names = "--rate",
@@ -216,6 +220,23 @@ final class PeersCommand implements Callable<Integer> {
           "Run an open loop: send N operations per second at random times, and measure latency"
               + " from when each was due. Default: a closed loop of --clients.")
   private int rate;
+
+  @Option(
+      names = "--half-rate-seconds",
+      paramLabel = "S",
+      description =
+          "After the rounds of each workload, also run an open loop on each system for this long,"
+              + " at half the other system's measured throughput. It is extended to 10,000 requests"
+              + " or one minute. Default: 0, for none.")
+  private int halfRateSeconds;
+
+  @Option(
+      names = "--cold-rounds",
+      paramLabel = "N",
+      description =
+          "At the end, start N new clusters of each system, one at a time, and report the mean put"
+              + " throughput of their first 10 seconds. For etcd and the baseline. Default: 0.")
+  private int coldRounds;
 
   @Mixin private MemoryOption memory = new MemoryOption();
 
@@ -227,73 +248,126 @@ final class PeersCommand implements Callable<Integer> {
     requireKnown("--only", only, List.of("both", "gamut", against));
     ComparedSystem rival = ComparedSystem.valueOf(against.toUpperCase(Locale.ROOT));
     apis.forEach(api -> requireKnown("--api", api, List.of("java", "grpc", "http")));
-    requireKnown("--table", table, List.of("plain", "change-feed", "async", "consensus"));
-    if (!rival.supportsRateAndMemory() && (rate != 0 || memory.mebibytes() != 0)) {
-      throw CommandException.usage(
-          "--rate and --memory are not supported with " + against, "Omit them.");
-    }
-    List<SystemUnderTest> peers = new ArrayList<>();
+    variants.validate(rival);
+    requireCompatibleOptions(rival);
+    var _ = reach(rival);
     try (PageCacheEviction eviction = memory.evict(List.of(folder("gamut"), folder(against)))) {
       ComparisonPlan plan = plan(rival, eviction.description());
-      peers.addAll(systems(rival, plan));
-      for (SystemUnderTest system : withClusters(peers)) {
-        output.progress("starting " + system.name());
-        system.start();
+      ComparisonReport report = compare(plan, systems(rival, plan.works()));
+      if (coldRounds > 0) {
+        // A cluster that fails to start would otherwise lose these results.
+        report.toText().lines().forEach(output::progress);
+        LoadPlan load = plan.load().lasting(ColdStart.DURATION);
+        report =
+            report.with(ColdStart.measure(newSystems(rival), load, coldRounds, output::progress));
       }
-      ComparisonReport report = new Comparison(plan, peers, output::progress).run();
       output.say(report.toText(), report.toMap());
       return (report.isRight() ? ExitCode.DONE : ExitCode.REFUSED).code();
     } catch (SystemUnavailableException missing) {
       throw CommandException.unavailable(
-          "skipped: " + missing.getMessage(), "Nothing was measured.");
-    } finally {
-      withClusters(peers).reversed().forEach(SystemUnderTest::close);
+          "skipped: " + missing.getMessage(), "The comparison was not completed.");
     }
   }
 
-  /// Returns the systems in start order: each after the one that owns its nodes.
-  private static List<SystemUnderTest> withClusters(List<SystemUnderTest> peers) {
-    return peers.stream().flatMap(peer -> Stream.of(peer.cluster(), peer)).distinct().toList();
+  private void requireCompatibleOptions(ComparedSystem rival) {
+    if (!rival.supportsRateAndMemory()
+        && (rate != 0 || halfRateSeconds != 0 || memory.mebibytes() != 0)) {
+      throw CommandException.usage(
+          "--rate, --half-rate-seconds and --memory are not supported with " + against,
+          "Omit them.");
+    }
+    if (rate != 0 && (halfRateSeconds != 0 || coldRounds != 0)) {
+      throw CommandException.usage(
+          "--half-rate-seconds and --cold-rounds need a closed loop", "Omit --rate.");
+    }
+    if (halfRateSeconds != 0 && only.equals("gamut")) {
+      throw CommandException.usage(
+          "--half-rate-seconds needs the throughput of " + against, "Omit --only, or use --rate.");
+    }
+    if (coldRounds != 0 && rival != ComparedSystem.ETCD && rival != ComparedSystem.BASELINE) {
+      throw CommandException.usage("--cold-rounds is not supported with " + against, "Omit it.");
+    }
+    if (coldRounds != 0 && !works(rival).contains(OperationType.PUT)) {
+      throw CommandException.usage(
+          "--cold-rounds needs a client that puts have warmed up", "Add put to --work.");
+    }
+    if (warmUpSeconds != null && maxWarmUpSeconds != null) {
+      throw CommandException.usage(
+          "--max-warm-up-seconds does not apply to a fixed warm-up", "Omit --warm-up-seconds.");
+    }
   }
 
-  private List<SystemUnderTest> systems(ComparedSystem rival, ComparisonPlan plan) {
-    ComparedSystem.Reach reach = reach(rival);
-    int mebibytes = memory.mebibytes();
-    List<SystemUnderTest> peers = new ArrayList<>();
-    if (!only.equals(against)) {
-      GamutSystem gamut =
-          new GamutSystem(folder("gamut"), name -> table(rival, name), plan.works(), mebibytes);
-      for (String api : apis.stream().distinct().toList()) {
-        peers.add(api.equals("java") ? gamut : new GatewaySystem(gamut, api.equals("grpc"), reach));
+  private ComparisonReport compare(ComparisonPlan plan, List<SystemUnderTest> systems)
+      throws IOException, InterruptedException {
+    List<SystemUnderTest> all = SystemUnderTest.inStartOrder(systems);
+    try {
+      for (SystemUnderTest system : all) {
+        output.progress("starting " + system.name());
+        system.start();
       }
+      return new Comparison(plan, systems, output::progress).run();
+    } finally {
+      all.reversed().forEach(SystemUnderTest::close);
     }
-    if (only.equals("gamut")) {
-      return peers;
-    }
-    Path folder = folder(against);
-    peers.add(
-        rival == ComparedSystem.BASELINE
-            ? new GamutSystem(
-                    folder, name -> rival.table(name, partitions), plan.works(), mebibytes)
-                .asBaseline()
-            : rival.peer(
-                new PeerSettings(
-                    ExternalPrograms.cache(),
-                    folder,
-                    reach.channels(),
-                    reach.spread(),
-                    mebibytes,
-                    output::progress)));
-    return peers;
   }
 
-  private TableSpec table(ComparedSystem rival, String name) {
-    return switch (table) {
-      case "change-feed" -> rival.table(name, partitions).withChanges(Duration.ofDays(1));
-      case "async" -> ComparedSystem.singleLeader(name, partitions, Acknowledgement.ASYNC);
-      case "consensus" -> ComparedSystem.ETCD.table(name, partitions);
-      default -> rival.table(name, partitions);
-    };
+  /// Returns the systems to compare. All of Gamut's APIs and variants share one cluster.
+  private List<SystemUnderTest> systems(ComparedSystem rival, List<OperationType> measured) {
+    List<SystemUnderTest> systems = new ArrayList<>();
+    GamutSystem owner = null;
+    for (Variant variant : gamutVariants(rival, measured)) {
+      GamutSystem tables = owner == null ? gamut(variant) : owner.with(variant);
+      owner = owner == null ? tables : owner;
+      apis.stream().distinct().forEach(api -> systems.add(client(tables, api, rival)));
+    }
+    if (!only.equals("gamut")) {
+      systems.add(peer(rival, measured));
+    }
+    return systems;
+  }
+
+  /// Returns factories of the systems that run puts, each with a cluster of its own.
+  private List<Supplier<SystemUnderTest>> newSystems(ComparedSystem rival) {
+    List<OperationType> puts = List.of(OperationType.PUT);
+    List<Supplier<SystemUnderTest>> systems = new ArrayList<>();
+    for (Variant variant : gamutVariants(rival, puts)) {
+      apis.stream()
+          .distinct()
+          .forEach(api -> systems.add(() -> client(gamut(variant), api, rival)));
+    }
+    if (!only.equals("gamut")) {
+      systems.add(() -> peer(rival, puts));
+    }
+    return systems;
+  }
+
+  private List<Variant> gamutVariants(ComparedSystem rival, List<OperationType> measured) {
+    return only.equals(against) ? List.of() : variants.of(rival, measured);
+  }
+
+  private GamutSystem gamut(Variant variant) {
+    return new GamutSystem(folder("gamut"), variant, memory.mebibytes());
+  }
+
+  private SystemUnderTest client(GamutSystem tables, String api, ComparedSystem rival) {
+    return api.equals("java")
+        ? tables
+        : new GatewaySystem(tables, api.equals("grpc"), reach(rival));
+  }
+
+  private SystemUnderTest peer(ComparedSystem rival, List<OperationType> measured) {
+    ComparedSystem.Reach reach = reach(rival);
+    Path folder = folder(against);
+    return rival == ComparedSystem.BASELINE
+        ? new GamutSystem(folder, variants.baseline(measured), memory.mebibytes()).asBaseline()
+        : rival.peer(
+            new PeerSettings(
+                ExternalPrograms.cache(),
+                folder,
+                reach.channels(),
+                reach.spread(),
+                memory.mebibytes(),
+                output::progress));
   }
 
   private ComparisonPlan plan(ComparedSystem rival, String pageCache) {
@@ -306,7 +380,12 @@ final class PeersCommand implements Callable<Integer> {
           each);
       Duration round = Duration.ofNanos((long) (each * 1e9));
       LoadPlan load = new LoadPlan(clients, sizes.keys, sizes.valueSize, round, 1, rate);
-      return new ComparisonPlan(load, warmUp(), rounds, REST, works(rival), pageCache);
+      Invariant.require(coldRounds >= 0, "--cold-rounds is negative: %d", coldRounds);
+      return new ComparisonPlan(load, warmUp(), rounds, REST, works(rival), pageCache)
+          .withHalfRate(
+              halfRateSeconds == 0
+                  ? Duration.ZERO
+                  : duration("--half-rate-seconds", halfRateSeconds));
     } catch (IllegalArgumentException wrong) {
       throw CommandException.usage(
           String.valueOf(wrong.getMessage()), "See `gamut lab bench peers --help`.");
@@ -314,27 +393,34 @@ final class PeersCommand implements Callable<Integer> {
   }
 
   private WarmUp warmUp() {
-    if (warmUpSeconds == null) {
-      return WarmUp.UNTIL_COMPILED;
+    if (warmUpSeconds != null) {
+      return WarmUp.fixed(duration("--warm-up-seconds", warmUpSeconds));
     }
+    return maxWarmUpSeconds == null
+        ? WarmUp.UNTIL_COMPILED
+        : WarmUp.untilCompiled(duration("--max-warm-up-seconds", maxWarmUpSeconds));
+  }
+
+  private static Duration duration(String option, int seconds) {
     Invariant.require(
-        warmUpSeconds > 0 && warmUpSeconds <= 3600,
-        "the warm-up lasts %d s, but must be from 1 to 3600",
-        warmUpSeconds);
-    return WarmUp.fixed(Duration.ofSeconds(warmUpSeconds));
+        seconds > 0 && seconds <= 3600, "%s is %d, but must be from 1 to 3600", option, seconds);
+    return Duration.ofSeconds(seconds);
   }
 
   private List<OperationType> works(ComparedSystem rival) {
     List<OperationType> supported = new ArrayList<>(rival.works());
-    if (!apis.stream().allMatch("java"::equals)) {
+    if (apis.contains("http")) {
       supported.retainAll(List.of(OperationType.PUT, OperationType.GET));
     }
-    if (rate > 0) {
-      // Each lock belongs to a client, and an open loop has none.
-      supported.remove(OperationType.LOCK);
+    if (apis.contains("grpc")) {
+      supported.retainAll(GRPC_WORKS);
     }
-    if (rate > 0 || table.equals("async")) {
-      // They run in a closed loop, on tables that support transactions.
+    if (rate > 0 || halfRateSeconds > 0 || variants.areSeveral()) {
+      // Locks and applications run in a closed loop, and do not use the tables of a variant.
+      supported.removeIf(work -> work == OperationType.LOCK || work.isApplication());
+    }
+    if (variants.isAsync()) {
+      // They need tables that support transactions.
       supported.removeIf(OperationType::isApplication);
     }
     List<String> known = supported.stream().map(OperationType::label).toList();

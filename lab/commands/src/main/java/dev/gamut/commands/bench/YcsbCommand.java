@@ -16,6 +16,7 @@ import dev.gamut.cli.CommandException;
 import dev.gamut.cli.DataOptions;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
+import dev.gamut.commands.bench.GamutVariants.Variant;
 import dev.gamut.iosystem.program.ExternalPrograms;
 import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import dev.gamut.model.TableSpec;
@@ -52,7 +53,7 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  gamut lab ycsb",
-      "  gamut lab ycsb --records 4000000  # data five times the memory of a node",
+      "  gamut lab ycsb --records 16000000  # data five times the memory of a node",
       "  gamut lab ycsb --workloads a,c --rate 1000  # latency at a fixed rate",
       "  gamut lab ycsb --only gamut --property requestdistribution=uniform",
       "",
@@ -84,9 +85,10 @@ public final class YcsbCommand implements Callable<Integer> {
       names = "--memory",
       paramLabel = "MIB",
       description =
-          "Memory of each node of both systems, in MiB. On Linux, their data files are evicted"
-              + " from the page cache. Default: 768.")
-  private int memory = 768;
+          "Memory of each node of both systems, in MiB: the limit of a Gamut node's whole process,"
+              + " and twice Cassandra's heap. On Linux, their data files are evicted from the page"
+              + " cache. Default: 3072.")
+  private int memory = 2 * CassandraSystem.HEAP_MEBIBYTES_MIN;
 
   @Option(
       names = "--clients",
@@ -150,7 +152,8 @@ public final class YcsbCommand implements Callable<Integer> {
     TableSpec table = validated(this::table);
     try (PageCacheEviction eviction =
             new PageCacheEviction(List.of(folder("gamut"), folder("cassandra")));
-        GamutSystem gamut = new GamutSystem(folder("gamut"), _ -> table, List.of(), memory);
+        GamutSystem gamut =
+            new GamutSystem(folder("gamut"), new Variant("", _ -> table, List.of()), memory);
         CassandraSystem cassandra = cassandra()) {
       Path ycsb = MavenArtifact.YCSB.jars(ExternalPrograms.cache(), output::progress);
       List<YcsbClient> all = new ArrayList<>();
