@@ -57,6 +57,12 @@ public enum Defect {
   TRUST_RANGE_READ,
   /// Transaction: a limited range read is locked only up to its first result.
   LOCK_THROUGH_FIRST_RESULT,
+  /// Transaction: a read-only transaction validates absent keys by reading them again.
+  REREAD_ABSENT_KEYS,
+  /// Transaction: a coordinator waits a round trip before it tells participants to finish.
+  DELAY_FINISH_REQUESTS,
+  /// Write buffer: an insert and its delete also cancel an earlier delete of the key.
+  CANCEL_EARLIER_TOMBSTONE,
   /// Unique index: the rows of one transaction are not compared with each other.
   IGNORE_OWN_DUPLICATES,
   /// Unique index: a row counts as a duplicate although its document has expired.

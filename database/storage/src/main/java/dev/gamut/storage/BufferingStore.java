@@ -5,7 +5,9 @@ import static dev.gamut.base.Invariant.require;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
+import dev.gamut.client.Page;
 import dev.gamut.io.Caller;
+import dev.gamut.model.Condition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -163,7 +165,7 @@ public final class BufferingStore implements Store {
   private long addToBuffer(Batch batch) {
     for (Batch.Change change : batch.changes()) {
       updateCaches(change);
-      buffer.put(change.key(), change.value());
+      buffer.put(change.key(), change.value(), change.isInsert());
     }
     return ++sequence;
   }

@@ -240,7 +240,13 @@ public interface Store extends AutoCloseable {
   final class Batch {
     /// One change: a delete of [key, end) if `end` is set, a put if `value` is set, and otherwise a
     /// delete of `key`.
-    public record Change(Bytes key, @Nullable Bytes value, @Nullable Bytes end) {}
+    ///
+    /// @param isInsert whether this puts a key that does not exist; see [Batch#insert]
+    public record Change(Bytes key, @Nullable Bytes value, @Nullable Bytes end, boolean isInsert) {
+      public Change(Bytes key, @Nullable Bytes value, @Nullable Bytes end) {
+        this(key, value, end, false);
+      }
+    }
 
     private final List<Change> changes = new ArrayList<>();
     private long sizeBytes;
@@ -259,6 +265,15 @@ public interface Store extends AutoCloseable {
 
     public Batch put(Bytes key, Bytes value) {
       changes.add(new Change(key, value, null));
+      sizeBytes += key.length() + value.length();
+      return this;
+    }
+
+    /// Puts a key that does not exist after all earlier changes. If the key is deleted soon, a
+    /// [BufferingStore] writes neither change. The caller must be certain, because an existing
+    /// value would reappear after that delete.
+    public Batch insert(Bytes key, Bytes value) {
+      changes.add(new Change(key, value, null, true));
       sizeBytes += key.length() + value.length();
       return this;
     }

@@ -2,6 +2,7 @@ package dev.gamut.storage;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
 import dev.gamut.storage.Store.Batch;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,10 +15,17 @@ import org.jspecify.annotations.Nullable;
 /// `bytes` contains the changes consecutively, and `index` maps each key to its offset. A change
 /// overwrites the key's previous one in place if it fits. The entries whose keys start alike are
 /// also chained, so that a narrow range is found without sorting the buffer.
+///
+/// An insert and a later delete of its key cancel each other, because the underlying store has
+/// nothing to delete. That holds only if the insert is the key's first change in this buffer: an
+/// earlier delete has yet to remove the stored value.
 final class WriteBuffer {
-  /// An entry's header: key length, value capacity, value length, and the previous entry in its
-  /// chain. The key and the value follow.
-  private static final int HEADER_SIZE = 16;
+  /// An entry's header: key length, value capacity, value length, the previous entry in its chain,
+  /// and one byte at [#IS_NEW]. The key and the value follow.
+  private static final int HEADER_SIZE = 17;
+
+  /// The offset of the header byte that is 1 if the key did not exist before this buffer's changes.
+  private static final int IS_NEW = 16;
 
   /// The length of the key prefix that selects a chain. The items of one partition key in a hash
   /// table have this many bytes in common.
@@ -62,15 +70,22 @@ final class WriteBuffer {
   }
 
   /// Puts the value of a key, or its deletion.
-  void put(Bytes key, @Nullable Bytes value) {
+  ///
+  /// @param isInsert whether the key does not exist before this change
+  void put(Bytes key, @Nullable Bytes value, boolean isInsert) {
     int slot = index.slotOf(bytes, key);
     int place = index.place(slot);
+    if (place >= 0 && isInsert && !isNew(place) && Defect.CANCEL_EARLIER_TOMBSTONE.isPlanted()) {
+      bytes[place + IS_NEW] = 1;
+    }
     int length = value == null ? 0 : value.length();
     if (place >= 0 && length <= get(place + 4)) {
       setValue(place, value);
       return;
     }
+    boolean isNew = place >= 0 ? isNew(place) : isInsert;
     int next = append(key, value, length);
+    bytes[next + IS_NEW] = (byte) (isNew ? 1 : 0);
     if (place >= 0) {
       KeyOffsetHashTable.set(bytes, place + 8, SUPERSEDED);
       index.move(slot, next);
@@ -92,13 +107,15 @@ final class WriteBuffer {
     return new Batch.Change(key, value == null ? null : value.copy(), null);
   }
 
-  /// Returns all changes as slices of this buffer, which a later put may overwrite.
+  /// Returns the changes as slices of this buffer, which a later put may overwrite. Omits the keys
+  /// that were inserted and deleted again.
   List<Batch.Change> changes() {
     List<Batch.Change> changes = new ArrayList<>(index.count());
     int next;
     for (int place = 0; place < end; place = next) {
       next = place + HEADER_SIZE + get(place) + get(place + 4);
-      if (get(place + 8) != SUPERSEDED) {
+      int length = get(place + 8);
+      if (length != SUPERSEDED && !(length == DELETED && isNew(place))) {
         Bytes key = Bytes.wrap(bytes, place + HEADER_SIZE, get(place));
         changes.add(new Batch.Change(key, valueAt(place), null));
       }
@@ -132,6 +149,10 @@ final class WriteBuffer {
     }
     hash += KeyOffsetHashTable.get(key.array(), key.offset() + PREFIX_SIZE - Integer.BYTES);
     return (hash * 0x9e3779b9) >>> (Integer.SIZE - CHAIN_BITS);
+  }
+
+  private boolean isNew(int place) {
+    return bytes[place + IS_NEW] == 1;
   }
 
   private int get(int at) {

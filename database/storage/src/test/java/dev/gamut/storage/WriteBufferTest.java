@@ -9,6 +9,7 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.storage.Store.Batch;
 import dev.gamut.testing.Cases;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -42,7 +43,7 @@ final class WriteBufferTest {
           String prefix = entropy.chance(0.5) ? "Aa" : "BB";
           Bytes key = bytes(entropy.chance(0.01) ? "" : prefix + entropy.below(keys));
           Bytes value = entropy.chance(0.2) ? null : bytes("v".repeat(entropy.below(40)) + step);
-          table.put(key, value);
+          table.put(key, value, false);
           expected.put(key, value);
           Bytes looked = bytes("Aa" + entropy.below(keys));
           Batch.Change found = table.find(looked);
@@ -61,22 +62,42 @@ final class WriteBufferTest {
   @Test
   void countsKeysAndValuesAndWhatHadToBeLeftBehind() {
     WriteBuffer table = new WriteBuffer();
-    table.put(bytes("key"), bytes("12345"));
+    table.put(bytes("key"), bytes("12345"), false);
     assertEquals(8, table.sizeBytes());
-    table.put(bytes("key"), bytes("54321"));
-    table.put(bytes("key"), null);
-    table.put(bytes("key"), bytes("1"));
+    table.put(bytes("key"), bytes("54321"), false);
+    table.put(bytes("key"), null, false);
+    table.put(bytes("key"), bytes("1"), false);
     assertEquals(8, table.sizeBytes());
-    table.put(bytes("key"), bytes("123456"));
+    table.put(bytes("key"), bytes("123456"), false);
     assertEquals(17, table.sizeBytes());
   }
 
   @Test
   void whatWasFoundStaysWhenTheKeyChanges() {
     WriteBuffer table = new WriteBuffer();
-    table.put(bytes("key"), bytes("12345"));
+    table.put(bytes("key"), bytes("12345"), false);
     Batch.Change found = table.find(bytes("key"));
-    table.put(bytes("key"), bytes("54321"));
+    table.put(bytes("key"), bytes("54321"), false);
     assertEquals(new Batch.Change(bytes("key"), bytes("12345"), null), found);
+  }
+
+  @Test
+  void anInsertAndItsDeleteCancelEachOther() {
+    WriteBuffer buffer = new WriteBuffer();
+    buffer.put(bytes("key"), bytes("1"), true);
+    buffer.put(bytes("key"), bytes("a value that moves the entry"), false);
+    assertEquals(1, buffer.changes().size());
+    buffer.put(bytes("key"), null, false);
+    assertEquals(List.of(), buffer.changes());
+    assertEquals(new Batch.Change(bytes("key"), null, null), buffer.find(bytes("key")));
+  }
+
+  @Test
+  void aCanceledInsertPreservesAnEarlierDelete() {
+    WriteBuffer buffer = new WriteBuffer();
+    buffer.put(bytes("key"), null, false);
+    buffer.put(bytes("key"), bytes("1"), true);
+    buffer.put(bytes("key"), null, false);
+    assertEquals(List.of(new Batch.Change(bytes("key"), null, null)), buffer.changes());
   }
 }
