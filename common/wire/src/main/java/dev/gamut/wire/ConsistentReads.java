@@ -17,6 +17,10 @@ import java.util.TreeMap;
 /// whose steps have no conditions and no writes. The response is a [Result.Page] of the items that
 /// exist, with the number of each item's step (varint) in place of its key. A failed attempt
 /// responds with an [Outcome.Aborted], which is not stored.
+///
+/// If every step has a condition instead, the request validates the reads of a read-only
+/// transaction, and has the response of any commit. The intent then permits the coordinator not to
+/// store the outcome, so a client omits it if the application chose the operation ID.
 public final class ConsistentReads {
   public static final Outcome.Aborted TOO_LARGE =
       new Outcome.Aborted(
@@ -32,6 +36,29 @@ public final class ConsistentReads {
         && use.intent() == RequestIntent.CONSISTENT_READ
         && commit.steps().stream()
             .allMatch(step -> step.write() == null && step.read() instanceof Condition.Always);
+  }
+
+  /// Returns whether a transaction writes nothing, and has a condition for each of its steps.
+  public static boolean onlyValidates(TransactionRequest request) {
+    if (!(request instanceof TransactionRequest.Commit(List<TransactionRequest.Step> steps))) {
+      return false;
+    }
+    for (TransactionRequest.Step step : steps) {
+      if (step.write() != null || step.read() instanceof Condition.Always) {
+        return false;
+      }
+    }
+    return !steps.isEmpty();
+  }
+
+  /// Returns whether a request validates a read-only transaction, and needs no stored outcome.
+  public static boolean isValidation(Request request) {
+    if (!(request.operation() instanceof Operation.OfTransaction(TransactionRequest commit))
+        || !onlyValidates(commit)) {
+      return false;
+    }
+    TableUse use = TableUse.decode(request.envelope().use());
+    return use != null && use.intent() == RequestIntent.CONSISTENT_READ;
   }
 
   /// Encodes the existing items, given by the numbers of their steps.

@@ -149,6 +149,7 @@ public enum OperationKind {
       case TransactionRequest.Decide unused -> TRANSACT;
       case TransactionRequest.Abort unused -> END_TRANSACTION;
       case TransactionRequest.Finish unused -> END_TRANSACTION;
+      case TransactionRequest.FinishAll unused -> END_TRANSACTION;
       case TransactionRequest.Release unused -> END_TRANSACTION;
       case TransactionRequest.Forget unused -> END_TRANSACTION;
       case TransactionRequest.AwaitTurn unused -> END_TRANSACTION;

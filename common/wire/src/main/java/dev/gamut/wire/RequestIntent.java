@@ -49,7 +49,8 @@ public enum RequestIntent {
   /// 0.6, it may have as many keys as a [TransactionRequest.Batch].
   DIVISIBLE,
 
-  /// A transaction that only locks and returns its items; see [ConsistentReads].
+  /// A read-only transaction whose outcome need not be stored. It either returns its items or
+  /// validates earlier reads; see [ConsistentReads].
   CONSISTENT_READ;
 
   /// Returns whether a transaction with this intent is sent as a [TransactionRequest.Batch].

@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 ///                       · (read u8 · written u8 · key · (0 | 1 · Value) · (0 | 1 · RangeLock))*
 ///     15  resolve       id
 ///     16  indexes       catalog version · IndexDefinition*
+///     17  finish all    id*
 ///
 ///     step      position in the request · table · Condition
 ///               · (1 · operation 2, 3 or 29 | 0 · key
@@ -56,6 +57,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Kinds 13 to 16 belong to the commit of ranges and index rows, and require cluster version 1.
 /// Their checksum is a random number that identifies one attempt, and they store no outcome.
+///
+/// Kind 17 replaces several requests or entries of kind 5 that commit, from cluster version 1.
 ///
 /// Kind 7 returns [Result.Missing] if it did not wait, and otherwise an outcome with an empty
 /// version. An abort without a reason is a conflict, after which the transaction can be retried
@@ -438,6 +441,14 @@ public sealed interface TransactionRequest {
   /// Applies or discards a participant's prepared steps, and unlocks their keys.
   record Finish(TransactionId transaction, boolean isCommitted) implements TransactionRequest {}
 
+  /// Finishes several committed transactions, like a [Finish] for each. As a log entry, it gives
+  /// their writes the same log index. Requires cluster version 1.
+  record FinishAll(List<TransactionId> transactions) implements TransactionRequest {
+    public FinishAll {
+      transactions = List.copyOf(transactions);
+    }
+  }
+
   /// Undoes the [Prepare] of an attempt that can no longer commit, so that a retry can prepare
   /// again. Has no effect if another attempt may rely on it. Requires cluster version 1.
   record Release(TransactionId transaction, long attempt) implements TransactionRequest {}
@@ -476,6 +487,7 @@ public sealed interface TransactionRequest {
       case Decide(List<Step> steps, var unused, var unused2, var unused3) -> size(steps);
       case Abort unused -> 0;
       case Finish unused -> 0;
+      case FinishAll unused -> 0;
       case Release unused -> 0;
       case Forget unused -> 0;
       case AwaitTurn unused -> 0;
@@ -519,6 +531,8 @@ public sealed interface TransactionRequest {
       }
       case Forget(List<TransactionId> transactions) ->
           out.u8(6).list(transactions, each -> each.writeTo(out));
+      case FinishAll(List<TransactionId> transactions) ->
+          out.u8(17).list(transactions, each -> each.writeTo(out));
       case Close() -> out.u8(8);
       case AwaitTurn turn -> turn.writeTo(out);
     }
@@ -567,6 +581,7 @@ public sealed interface TransactionRequest {
       }
       case 5 -> new Finish(TransactionId.read(in), in.bool());
       case 6 -> new Forget(in.list(6, TransactionId::read));
+      case 17 -> new FinishAll(in.list(6, TransactionId::read));
       case 8 -> new Close();
       case 7 -> new AwaitTurn(in.i32(), in.list(3, TransactionRequest::readKey));
       default -> throw new MalformedException("unknown request of a transaction: " + kind);

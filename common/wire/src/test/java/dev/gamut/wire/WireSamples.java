@@ -154,7 +154,8 @@ final class WireSamples {
     TransactionRequest.TransactionId id =
         new TransactionRequest.TransactionId(number(entropy), number(entropy), positive(entropy));
     List<Integer> fingerprints = list(entropy.below(3), () -> positive(entropy));
-    return switch (entropy.below(13)) {
+    return switch (entropy.below(14)) {
+      case 13 -> new TransactionRequest.FinishAll(List.of(id, id));
       case 9 -> new TransactionRequest.Resolve(id);
       case 10 ->
           new TransactionRequest.Prepare(

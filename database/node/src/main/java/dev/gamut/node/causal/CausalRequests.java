@@ -15,6 +15,7 @@ import dev.gamut.io.Loop;
 import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Priority;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
@@ -127,7 +128,7 @@ public final class CausalRequests {
     if (sent == null) {
       if (isPrepare(request) && hasDependencies()) {
         first.run(() -> prepare(call));
-      } else if (isPrepare(request)) {
+      } else if (readsForTransaction(request)) {
         router.accept(new Tracked(call, withReceipt(request), CausalPast.EMPTY), from);
       } else if (request.operation()
           instanceof Operation.MigrationOperation(MigrationRequest.LockAll _)) {
@@ -148,6 +149,14 @@ public final class CausalRequests {
 
   private static boolean isPrepare(Request request) {
     return request.operation() instanceof Operation.OfTransaction(TransactionRequest.Prepare _);
+  }
+
+  /// Returns whether a coordinator reads keys of a participant with this request, so that the
+  /// transaction's session inherits their causal dependencies.
+  private static boolean readsForTransaction(Request request) {
+    return isPrepare(request)
+        || (request.operation() instanceof Operation.Get
+            && request.envelope().priority() == Priority.CONTROL);
   }
 
   private static Request withReceipt(Request request) {
@@ -439,7 +448,7 @@ public final class CausalRequests {
       if (attempt != 0 && isRejection(result)) {
         first.run(() -> registry.withdraw(nameOf(this), attempt));
       }
-      if (receipt != null && isPrepare(request) && !CausalPast.of(receipt).isEmpty()) {
+      if (receipt != null && readsForTransaction(request) && !CausalPast.of(receipt).isEmpty()) {
         first.run(
             () -> {
               adopt(confirmations.index().observedBy(request), CausalPast.of(receipt));

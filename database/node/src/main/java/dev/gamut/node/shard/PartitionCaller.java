@@ -11,6 +11,7 @@ import dev.gamut.model.NameGeneration;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
+import dev.gamut.model.Receipt;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableIdentity;
 import dev.gamut.model.internal.TableState;
@@ -35,6 +36,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -58,12 +60,20 @@ final class PartitionCaller implements CrossPartitionSender {
       TransactionRequest request,
       long timeoutNanos,
       Consumer<Result> done) {
-    route(partition, operation, new Operation.OfTransaction(request), timeoutNanos, done);
+    route(
+        partition,
+        operation,
+        new Operation.OfTransaction(request),
+        timeoutNanos,
+        (result, _) -> done.accept(result));
   }
 
   @Override
   public void get(
-      PartitionId partition, Bytes encodedKey, long timeoutNanos, Consumer<Result> done) {
+      PartitionId partition,
+      Bytes encodedKey,
+      long timeoutNanos,
+      BiConsumer<Result, @Nullable Receipt> done) {
     route(partition, OperationId.NONE, new Operation.Get(encodedKey), timeoutNanos, done);
   }
 
@@ -72,9 +82,10 @@ final class PartitionCaller implements CrossPartitionSender {
       OperationId id,
       Operation operation,
       long timeoutNanos,
-      Consumer<Result> done) {
+      BiConsumer<Result, @Nullable Receipt> done) {
     long deadline = shard.monotonicNanos() + timeoutNanos;
-    Consumer<Result> answer = result -> shard.run(() -> done.accept(result));
+    BiConsumer<Result, @Nullable Receipt> answer =
+        (result, receipt) -> shard.run(() -> done.accept(result, receipt));
     Shard first = node.shards().first();
     first.run(
         () -> {
@@ -86,7 +97,8 @@ final class PartitionCaller implements CrossPartitionSender {
                 wasDropped
                     ? DROPPED
                     : Result.Refused.forNow(
-                        Result.Reason.RECOVERING, partition + " is not known to this node yet"));
+                        Result.Reason.RECOVERING, partition + " is not known to this node yet"),
+                null);
             return;
           }
           // Unlike the steps of a commit, a get must have the generation of its table.
@@ -102,7 +114,7 @@ final class PartitionCaller implements CrossPartitionSender {
                       operation.changes() ? envelope : linearizable(envelope, operation),
                       operation),
                   deadline,
-                  (result, _) -> answer.accept(result)));
+                  answer));
         });
   }
 

@@ -131,6 +131,7 @@ public record Command(
   public Command asRevisedStep() {
     return operation instanceof Operation.OfTransaction(var step)
             && (step instanceof TransactionRequest.Finish
+                || step instanceof TransactionRequest.FinishAll
                 || (step instanceof TransactionRequest.Decide decide && !decide.others().isEmpty()))
         ? new Command(epoch, id, operation, FORMAT_REVISED_STEP)
         : this;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param time the time of the prepare entry
 /// @param home the coordinator's partition
 /// @param request the checksum of the commit request
-/// @param replacedBytes the size of the items that the transaction's writes replace
+/// @param replacedBytes an upper bound on the size of the items that the writes replace
 /// @param steps the transaction's keys in this partition, with the values to write
 /// @param attempt the ID of the coordinator's commit attempt, if that attempt alone relies on these
 ///   locks and so may release them without a decision; otherwise 0

@@ -6,6 +6,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
+import dev.gamut.model.Limits;
 import dev.gamut.model.TableId;
 import dev.gamut.model.Value;
 import dev.gamut.node.apply.EvaluatedStep;
@@ -18,6 +19,7 @@ import dev.gamut.wire.TransactionRequest.TransactionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -115,6 +117,12 @@ final class TransactionSteps {
         PreparedTransaction known = prepared.get(id);
         yield known == null ? List.of() : itemsToReplace(known.steps());
       }
+      case TransactionRequest.FinishAll(List<TransactionId> ids) ->
+          ids.stream()
+              .map(prepared::get)
+              .filter(Objects::nonNull)
+              .flatMap(known -> itemsToReplace(known.steps()).stream())
+              .toList();
       default -> List.of();
     };
   }
@@ -137,14 +145,35 @@ final class TransactionSteps {
         : List.of();
   }
 
+  /// Returns an upper bound on the size of the values that an evaluated prepare overwrites.
+  long replacedBytes(TransactionEvaluation judgement, Command command) {
+    return isReplacedCounted(command) || !command.isRevisedTransaction()
+        ? judgement.replacedBytes()
+        : replacedBytesMax(command);
+  }
+
+  /// Returns the size that a prepare overwrites if all old values are as large as possible. It is 0
+  /// for other commands, and unlimited for a prepare without an attempt number, which replicas of
+  /// release 0.5.0 may also apply.
+  private static long replacedBytesMax(Command command) {
+    if (!(command.operation() instanceof Operation.OfTransaction(TransactionRequest.Prepare it))) {
+      return 0;
+    }
+    long bytes = 0;
+    for (Step step : it.steps()) {
+      bytes += step.write() == null ? 0 : Limits.VALUE_SIZE_MAX;
+    }
+    return it.attempt() == 0 ? Long.MAX_VALUE : bytes;
+  }
+
   /// Returns whether a transaction must add up the size of the items that it overwrites. That size
-  /// is limited in a table with a change feed, which records the old items. A prepare always counts
-  /// it, because the table may have a change feed by the time the transaction finishes.
+  /// is limited in a table with a change feed, which records the old items. The table may get a
+  /// feed before a prepared transaction finishes, so a prepare also counts the size, unless it
+  /// writes too few keys to exceed the limit. That saves each replica a read per key.
   private boolean isReplacedCounted(Command command) {
     return Defect.COUNT_BY_OWN_INDEXES.isPlanted()
         ? writer.needsOld()
-        : writer.hasChangeFeed()
-            || command.operation() instanceof Operation.OfTransaction(TransactionRequest.Prepare _);
+        : writer.hasChangeFeed() || replacedBytesMax(command) > limits.replacedBytes();
   }
 
   private TransactionEvaluation.Bounds bounds() {

@@ -24,6 +24,7 @@ import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.wire.TransactionRequest.TransactionId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -123,8 +124,18 @@ public final class Transactions {
   }
 
   private void record(CommitRecord record, Store.Batch batch) {
-    decided.put(record.id(), record);
-    batch.put(key(DECIDED, record.id()), record.encode());
+    boolean isNew = decided.put(record.id(), record) == null;
+    store(key(DECIDED, record.id()), record.encode(), isNew, batch);
+  }
+
+  /// Stores a record. Most are deleted again before the store's buffer is written, and a new one
+  /// then costs the store nothing.
+  private static void store(Bytes key, Bytes record, boolean isNew, Store.Batch batch) {
+    if (isNew) {
+      batch.insert(key, record);
+    } else {
+      batch.put(key, record);
+    }
   }
 
   /// Returns the recently removed keys, by which a reader detects that a missing key was created
@@ -214,6 +225,12 @@ public final class Transactions {
     return prepared.containsKey(transaction);
   }
 
+  /// Returns a prepared transaction with its new values. Returns null if it is not prepared, or was
+  /// prepared in command format 1, which computes them when it finishes.
+  public @Nullable PreparedTransaction evaluated(TransactionId transaction) {
+    return format1.has(transaction) ? null : prepared.get(transaction);
+  }
+
   /// Returns the transactions that were committed here and that participants may have yet to
   /// finish.
   public Collection<CommitRecord> decided() {
@@ -250,15 +267,9 @@ public final class Transactions {
           done.result(abort(why, command, entry));
       case TransactionRequest.Finish(TransactionId transaction, boolean isCommitted) ->
           finish(transaction, isCommitted, entry, batch, done);
-      case TransactionRequest.Release(TransactionId transaction, long attempt) -> {
-        PreparedTransaction known = prepared.get(transaction);
-        if (known == null || attempt == 0 || known.attempt() != attempt) {
-          done.result(new Result.Missing());
-        } else {
-          outcomes.forget(known.operation());
-          finish(transaction, false, entry, batch, done);
-        }
-      }
+      case TransactionRequest.FinishAll(List<TransactionId> transactions) ->
+          finishAll(transactions.iterator(), entry, batch, done);
+      case TransactionRequest.Release release -> undoPrepare(release, entry, batch, done);
       case TransactionRequest.Forget(List<TransactionId> transactions) -> {
         for (TransactionId each : transactions) {
           if (decided.remove(each) != null) {
@@ -274,6 +285,20 @@ public final class Transactions {
       }
       case TransactionRequest.Submitted _, TransactionRequest.AwaitTurn _ ->
           throw Invariant.unreachable("no entry of a log: " + request);
+    }
+  }
+
+  private void undoPrepare(
+      TransactionRequest.Release release,
+      LogEntry entry,
+      Store.Batch batch,
+      StateMachine.Done done) {
+    PreparedTransaction known = prepared.get(release.transaction());
+    if (known == null || release.attempt() == 0 || known.attempt() != release.attempt()) {
+      done.result(new Result.Missing());
+    } else {
+      outcomes.forget(known.operation());
+      finish(release.transaction(), false, entry, batch, done);
     }
   }
 
@@ -382,7 +407,7 @@ public final class Transactions {
             entry.time(),
             request.home(),
             request.request(),
-            judgement.replacedBytes(),
+            steps.replacedBytes(judgement, command),
             judgement.steps(),
             request.attempt(),
             request.voting() == null ? null : request.ranges());
@@ -390,7 +415,7 @@ public final class Transactions {
         command.isRevisedTransaction()
             ? next.encode()
             : format1.prepare(command.id(), entry.time(), request);
-    batch.put(key(PREPARED, next.id()), record);
+    store(key(PREPARED, next.id()), record, !prepared.containsKey(next.id()), batch);
     add(
         command.isRevisedTransaction()
             ? next
@@ -500,6 +525,16 @@ public final class Transactions {
 
   private static boolean isOverCapacity(Outcome known) {
     return known.equals(new Outcome.Unknown(Outcome.Cause.TOO_MANY_UNFINISHED));
+  }
+
+  /// Finishes committed transactions in turn. The leader limits their number, and so the recursion.
+  private void finishAll(
+      Iterator<TransactionId> ids, LogEntry entry, Store.Batch batch, StateMachine.Done done) {
+    if (ids.hasNext()) {
+      finish(ids.next(), true, entry, batch, _ -> finishAll(ids, entry, batch, done));
+    } else {
+      done.result(new Result.Missing());
+    }
   }
 
   private void finish(

@@ -156,6 +156,7 @@ final class AccessSamples {
             of(new TransactionRequest.Release(new TransactionRequest.TransactionId(1, 1, 1), 1)),
             Need.NODE));
     all.add(new Sample(of(new TransactionRequest.Forget(List.of())), Need.NODE));
+    all.add(new Sample(of(new TransactionRequest.FinishAll(List.of())), Need.NODE));
     all.add(new Sample(new Operation.OfLocks(new LockRequest.List("", 1)), Need.READ_LOCKS));
     Claim schedule = new Claim(new ClaimId(1, 1), BackupSchedule.LOCK, "owner", 1, 10_000);
     all.add(new Sample(new Operation.OfLocks(new LockRequest.Acquire(schedule, false)), Need.NODE));

@@ -62,6 +62,16 @@ final class CommandFormatTest {
   }
 
   @Test
+  void aFinishOfSeveralTransactionsIsWrittenAndReadAsInItsSample() throws MalformedException {
+    String sample = "0a02001e1102ac02050900000007010a000000";
+    List<TransactionId> ids = List.of(new TransactionId(300, 5, 9), new TransactionId(7, 1, 10));
+    Operation finish = new Operation.OfTransaction(new TransactionRequest.FinishAll(ids));
+    Command command = new Command(2, OperationId.NONE, finish).asRevisedStep();
+    assertEquals(sample, command.encode().toHex());
+    assertEquals(command, Command.decode(Bytes.wrap(HexFormat.of().parseHex(sample))));
+  }
+
+  @Test
   void aPrepareWithRangesIsWrittenAndReadAsInItsSample() throws MalformedException {
     RangeLock.IndexBounds query =
         new RangeLock.IndexBounds(

@@ -16,8 +16,10 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.wire.TransactionRequest.TransactionId;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /// A log of a table with few keys and clients, so that its entries meet: writes with and without
@@ -33,6 +35,7 @@ final class RandomLog {
   private final PartitionDescriptor partition;
   private final List<Bytes> commands = new ArrayList<>();
   private final List<TransactionId> transactions = new ArrayList<>();
+  private final Queue<Command> planned = new ArrayDeque<>();
   private final long[] sequences = new long[3];
 
   RandomLog(long seed, PartitionDescriptor partition) {
@@ -44,9 +47,11 @@ final class RandomLog {
     List<LogEntry> entries = new ArrayList<>();
     for (int index = 1; index <= count; index++) {
       Bytes command =
-          entropy.chance(0.05) && !commands.isEmpty()
-              ? commands.get(entropy.below(commands.size()))
-              : (index > count / 2 ? command().retainingFences() : command()).encode();
+          !planned.isEmpty() && entropy.chance(0.5)
+              ? planned.remove().encode()
+              : entropy.chance(0.05) && !commands.isEmpty()
+                  ? commands.get(entropy.below(commands.size()))
+                  : (index > count / 2 ? command().retainingFences() : command()).encode();
       commands.add(command);
       entries.add(new LogEntry(index, 1, HybridTime.ofMillis(10L * index), command));
     }
@@ -84,9 +89,23 @@ final class RandomLog {
   }
 
   private Command prepare(OperationId id) {
-    TransactionRequest.Prepare request = new TransactionRequest.Prepare(OTHER, request(), steps());
-    transactions.add(TransactionId.of(id, request.request()));
-    return new Command(1, id, new Operation.OfTransaction(request));
+    long attempt = entropy.below(3);
+    TransactionRequest request =
+        new TransactionRequest.Prepare(OTHER, request(), steps(), List.of(), attempt);
+    TransactionId transaction = TransactionId.of(id, request.request());
+    transactions.add(transaction);
+    Command prepare = new Command(1, id, new Operation.OfTransaction(request));
+    if (attempt == 2) {
+      // The attempt is released and retried, so that its record is stored and deleted twice.
+      planned.add(ending(new TransactionRequest.Release(transaction, attempt)));
+      planned.add(prepare);
+      planned.add(ending(new TransactionRequest.Finish(transaction, true)));
+    }
+    return prepare;
+  }
+
+  private static Command ending(TransactionRequest request) {
+    return new Command(1, OperationId.NONE, new Operation.OfTransaction(request));
   }
 
   private Command decide(OperationId id) {
@@ -101,11 +120,15 @@ final class RandomLog {
       return new Command(1, OperationId.NONE, new Operation.KeepChanges(500, false));
     }
     TransactionId id = transactions.remove(entropy.below(transactions.size()));
+    if (!transactions.isEmpty() && entropy.chance(0.3)) {
+      List<TransactionId> both = List.of(id, transactions.removeLast());
+      return ending(new TransactionRequest.FinishAll(both)).asRevisedStep();
+    }
     TransactionRequest request =
         entropy.chance(0.1)
             ? new TransactionRequest.Forget(List.of(id))
             : new TransactionRequest.Finish(id, entropy.chance(0.8));
-    return new Command(1, OperationId.NONE, new Operation.OfTransaction(request));
+    return ending(request);
   }
 
   private List<Step> steps() {

@@ -62,10 +62,17 @@ final class SameLogTest {
     assertDetected(Defect.SERVE_STALE_PREFETCH, "outcomes differ", SEEDS, SameLogTest::compare);
   }
 
+  @Test
+  void aCanceledDeleteOfAStoredRecordIsDetected() {
+    assertDetected(Defect.CANCEL_EARLIER_TOMBSTONE, "differ", SEEDS, SameLogTest::compare);
+  }
+
   private static void compare(long seed) {
     List<LogEntry> log = new RandomLog(seed, DESCRIPTOR).entries(ENTRIES);
-    Replica plain = new Replica(null);
-    Replica other = new Replica(RandomSource.seeded(~seed));
+    // With the default limits, a prepare does not read the items that it overwrites.
+    ReplicaLimits limits = seed % 4 == 3 ? ReplicaLimits.DEFAULT : LIMITS;
+    Replica plain = new Replica(null, limits);
+    Replica other = new Replica(RandomSource.seeded(~seed), limits);
     plain.apply(log);
     other.apply(log);
     for (LogEntry entry : log) {
@@ -80,7 +87,7 @@ final class SameLogTest {
                   + ": "
                   + Command.of(entry));
     }
-    assertEquals(plain.state(), other.state(), () -> "-Dseed=" + seed);
+    assertEquals(plain.state(), other.state(), () -> "states differ, -Dseed=" + seed);
   }
 
   /// Applies a log as a node does.
@@ -91,21 +98,29 @@ final class SameLogTest {
     /// that has none, and runs on.
     private final @Nullable RandomSource entropy;
 
+    private final ReplicaLimits limits;
     private final StepLoop loop = new StepLoop();
     private MemoryStore store =
         new MemoryStore(loop, MemoryStore.Options.of(MemoryStore.Flushing.AT_ONCE));
-    private BufferingStore buffer = newBuffer();
+    private BufferingStore buffer;
     private LocalIndexes indexes = new LocalIndexes(DESCRIPTOR, List.of(), 0);
-    private TableStateMachine machine = new TableStateMachine(buffer, DESCRIPTOR, indexes, LIMITS);
-    private Applier applier = applier(AppliedPosition.START);
+    private TableStateMachine machine;
+    private Applier applier;
     private long indexId;
 
-    Replica(@Nullable RandomSource entropy) {
+    Replica(@Nullable RandomSource entropy, ReplicaLimits limits) {
       this.entropy = entropy;
+      this.limits = limits;
+      buffer = newBuffer(store, entropy);
+      machine = new TableStateMachine(buffer, DESCRIPTOR, indexes, limits);
+      applier = applier(AppliedPosition.START);
     }
 
-    private BufferingStore newBuffer() {
-      return new BufferingStore(store, 2_000, 0);
+    /// Returns a buffer of a random size, or one that writes every batch through.
+    private static BufferingStore newBuffer(Store store, @Nullable RandomSource by) {
+      return by == null
+          ? new BufferingStore(store, 1, 0)
+          : new BufferingStore(store, 1L << by.between(9, 16), 0);
     }
 
     private Applier applier(AppliedPosition from) {
@@ -155,9 +170,9 @@ final class SameLogTest {
       List<IndexSpec> known = indexes.all().stream().map(IndexAndExpiryEntries::spec).toList();
       store.crash(by);
       store = store.reopen(loop);
-      buffer = newBuffer();
+      buffer = newBuffer(store, by);
       indexes = new LocalIndexes(DESCRIPTOR, known, indexId);
-      machine = new TableStateMachine(buffer, DESCRIPTOR, indexes, LIMITS);
+      machine = new TableStateMachine(buffer, DESCRIPTOR, indexes, limits);
       AppliedPosition reached = position();
       machine.load(() -> {});
       loop.settle();

@@ -13,6 +13,7 @@ import dev.gamut.io.Loop;
 import dev.gamut.io.StepLoop;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.OperationId;
+import dev.gamut.model.Receipt;
 import dev.gamut.node.admission.Backpressure;
 import dev.gamut.node.strategy.replica.CrossPartitionSender;
 import dev.gamut.node.strategy.replica.OpenViews;
@@ -37,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +95,10 @@ public final class LoneReplicaHost implements ReplicaHost {
 
     @Override
     public void get(
-        PartitionId partition, Bytes encodedKey, long timeoutNanos, Consumer<Result> done) {
+        PartitionId partition,
+        Bytes encodedKey,
+        long timeoutNanos,
+        BiConsumer<Result, @Nullable Receipt> done) {
       throw new AssertionError("unexpected read of " + partition);
     }
 

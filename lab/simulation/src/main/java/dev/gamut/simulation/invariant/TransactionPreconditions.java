@@ -113,6 +113,8 @@ final class TransactionPreconditions {
       case TransactionRequest.Abort _ -> decided(step, branch);
       case TransactionRequest.Finish(TransactionId id, boolean commits) ->
           finish(step, new Branch(step.partition(), id), commits);
+      case TransactionRequest.FinishAll(List<TransactionId> ids) ->
+          ids.forEach(id -> finish(step, new Branch(step.partition(), id), true));
       case TransactionRequest.Release(TransactionId id, long attempt) ->
           release(step, new Branch(step.partition(), id), attempt);
       case TransactionRequest.Forget(List<TransactionId> ids) ->

@@ -3,6 +3,7 @@ package dev.gamut.client.core.call;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
@@ -27,9 +28,11 @@ import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TransactionTables;
 import dev.gamut.rpc.TimedTask;
+import dev.gamut.wire.ConsistentReads;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RangeRead;
 import dev.gamut.wire.RedisItems;
+import dev.gamut.wire.RequestIntent;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
 import java.util.ArrayList;
@@ -129,13 +132,17 @@ final class TransactionCalls {
             : transact.parts().indexOf(transact.home());
     TableView table = requireNonNull(view.table(transact.parts().get(home).table()));
     Bytes homeKey = routingKey(transact.parts().get(home), table);
+    ReadTerms terms = transact.terms().inRequest();
+    if (name == null
+        && terms.intent() == RequestIntent.EXPLICIT
+        && view.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6)
+        && ConsistentReads.onlyValidates(request)) {
+      // Only this client can retry the request, so the coordinator need not store its outcome.
+      terms = terms.withIntent(RequestIntent.CONSISTENT_READ);
+    }
     PendingOperation.Spec spec =
         table
-            .spec(
-                homeKey,
-                new Operation.OfTransaction(request),
-                transact.terms().inRequest(),
-                context.deadlineNanos())
+            .spec(homeKey, new Operation.OfTransaction(request), terms, context.deadlineNanos())
             .named(name, null)
             .until(context.cancellation());
     submit(context, transact, spec, name != null, table.table().locate(homeKey), partitions);

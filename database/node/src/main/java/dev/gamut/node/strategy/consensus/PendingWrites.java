@@ -11,6 +11,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.statemachine.StateMachine;
 import dev.gamut.node.statemachine.TransactionLocks;
+import dev.gamut.node.statemachine.Transactions;
 import dev.gamut.node.strategy.consensus.LinearizableReads.AnsweredBy;
 import dev.gamut.node.strategy.replica.AppliedStateReader;
 import dev.gamut.node.strategy.replica.Applier;
@@ -24,10 +25,8 @@ import dev.gamut.replication.raft.message.RaftEvent;
 import dev.gamut.replication.raft.message.RaftEvent.Proposal;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.IndexRejection;
-import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowRequestDetails.Wait;
-import dev.gamut.wire.TransactionRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,7 +108,7 @@ final class PendingWrites {
   ///
   /// @return whether nothing is to be proposed in this turn
   boolean deferFinishes() {
-    if (arrived.isEmpty() || isOverdue || !arrived.stream().allMatch(PendingWrites::isFinish)) {
+    if (arrived.isEmpty() || isOverdue || !arrived.stream().allMatch(MergedFinishes::isFinish)) {
       return false;
     }
     if (deferral == null) {
@@ -117,12 +116,6 @@ final class PendingWrites {
           host.loop().schedule(host.monotonicNanos() + FINISH_DELAY_NANOS.get(), this::overdue);
     }
     return true;
-  }
-
-  private static boolean isFinish(NodeCall call) {
-    return call.request().operation()
-            instanceof Operation.OfTransaction(TransactionRequest.Finish finish)
-        && finish.isCommitted();
   }
 
   private void overdue() {
@@ -149,7 +142,7 @@ final class PendingWrites {
     int inherited = Math.clamp(unappliedEntries - appended.size(), 0, Integer.MAX_VALUE / 2);
     List<Proposal> proposals = new ArrayList<>(arrived.size());
     List<Runnable> refusals = new ArrayList<>(0);
-    for (NodeCall call : arrived) {
+    for (NodeCall call : withMergedFinishes(nowNanos)) {
       if (nowNanos >= call.deadlineNanos()) {
         refusals.add(() -> call.answer(ReplicaErrorResponses.TOO_LATE, null));
         continue;
@@ -180,6 +173,13 @@ final class PendingWrites {
       step.accept(new RaftEvent.Propose(proposals));
     }
     refusals.forEach(Runnable::run);
+  }
+
+  private List<NodeCall> withMergedFinishes(long nowNanos) {
+    Transactions transactions = machine.transactions();
+    return transactions != null && host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+        ? MergedFinishes.merge(arrived, transactions, nowNanos)
+        : arrived;
   }
 
   private Command inCurrentFormat(Command command) {

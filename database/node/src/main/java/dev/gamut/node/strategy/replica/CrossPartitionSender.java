@@ -3,12 +3,14 @@ package dev.gamut.node.strategy.replica;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.OperationId;
+import dev.gamut.model.Receipt;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +31,13 @@ public interface CrossPartitionSender {
       Consumer<Result> done);
 
   /// Reads an item from a partition's leader at level `linearizable`, without retries.
-  void get(PartitionId partition, Bytes encodedKey, long timeoutNanos, Consumer<Result> done);
+  ///
+  /// @param done receives the result, and a receipt unless the read was rejected
+  void get(
+      PartitionId partition,
+      Bytes encodedKey,
+      long timeoutNanos,
+      BiConsumer<Result, @Nullable Receipt> done);
 
   /// Looks up the partition of each key of a transaction, and passes the steps, grouped by
   /// partition, to `done`.

@@ -32,6 +32,8 @@ record OrderedDependencyGate(PendingDependencies pending) implements Applier.Gat
       case Operation.OfTransaction(TransactionRequest.Finish(var id, boolean isCommitted))
           when isCommitted ->
           writes.add(new WriteName(id.client(), id.sequence()));
+      case Operation.OfTransaction(TransactionRequest.FinishAll(var ids)) ->
+          ids.forEach(id -> writes.add(new WriteName(id.client(), id.sequence())));
       case Operation.Write _, Operation.OfTransaction(TransactionRequest.Decide _) -> {
         if (result instanceof Result.Written(Outcome outcome) && outcome.written() != null) {
           writes.add(WriteName.of(command.id()));

@@ -259,7 +259,8 @@ final class LockingRead {
   /// Reads one of the locked keys. Does nothing if this attempt has ended.
   void get(PartitionId partition, Step step, Consumer<Result> done) {
     if (!isEnded) {
-      coordinator.others.get(partition, step.encodedKey(), requestNanos(), done);
+      coordinator.others.get(
+          partition, step.encodedKey(), requestNanos(), (result, _) -> done.accept(result));
     }
   }
 

@@ -65,7 +65,8 @@ import org.jspecify.annotations.Nullable;
 /// The leader of a participant resolves locks that remain too long by asking the home, which aborts
 /// a transaction that it does not know ([OrphanedTransactionLocks]).
 ///
-/// Ranges and the rows of synchronous indexes use a variant of this protocol ([VotingCommit]).
+/// Ranges and the rows of synchronous indexes use a variant of this protocol ([VotingCommit]). Most
+/// read-only transactions need no log entry ([RereadValidation]).
 public final class TransactionCoordinator {
   private static final RarePath EARLY_RESEND = new RarePath("transaction.finish-resent");
   private static final Limit CHECK_INTERVAL_NANOS =
@@ -102,6 +103,7 @@ public final class TransactionCoordinator {
   final LockQueue queue;
   final TransactionLogSubmitter log;
   private final OrphanedTransactionLocks orphanedLocks;
+  private final FinishRequests finishRequests;
   final DecisionHold hold;
   final ContendedKeys contended = new ContendedKeys();
   final SynchronousIndexes indexes = new SynchronousIndexes(this);
@@ -160,6 +162,7 @@ public final class TransactionCoordinator {
     this.queue = queue;
     this.log = new TransactionLogSubmitter(host, descriptor, leadingTerm, log);
     this.orphanedLocks = new OrphanedTransactionLocks(others, state, this.log);
+    this.finishRequests = new FinishRequests(host, others, this.log, this::finished);
     this.hold = new DecisionHold(host, state, this::unfinished);
   }
 
@@ -201,6 +204,8 @@ public final class TransactionCoordinator {
       case TransactionRequest.Prepare prepare -> prepare(call, prepare);
       case TransactionRequest.Finish(TransactionId id, boolean isCommitted) ->
           finish(call, id, isCommitted);
+      case TransactionRequest.FinishAll(List<TransactionId> ids) ->
+          FinishRequests.split(call, ids, (each, id) -> finish(each, id, true));
       case TransactionRequest.Release release -> {
         log.submitEnding(call);
         queue.release(release.transaction());
@@ -382,7 +387,19 @@ public final class TransactionCoordinator {
       }
       return;
     }
-    if (indexes.delays(call, () -> commit(call, request))) {
+    if (RereadValidation.appliesTo(call, request)) {
+      new RereadValidation(this, call, () -> commitInLog(call, request)).start(request);
+    } else {
+      commitInLog(call, request);
+    }
+  }
+
+  private void commitInLog(NodeCall call, TransactionRequest.Submitted request) {
+    if (isClosed) {
+      call.answer(CLOSED, null);
+      return;
+    }
+    if (indexes.delays(call, () -> commitInLog(call, request))) {
       return;
     }
     List<Step> steps = request.steps();
@@ -462,21 +479,15 @@ public final class TransactionCoordinator {
     if (isCommitted) {
       finish(id, participants);
     } else {
-      participants.forEach(each -> sendFinish(each, id, false, _ -> {}));
+      TransactionRequest abort = new TransactionRequest.Finish(id, false);
+      participants.forEach(
+          each -> others.send(each, OperationId.NONE, abort, log.timeoutNanos(), _ -> {}));
     }
   }
 
   private void finish(TransactionId id, Set<PartitionId> participants) {
     finishing.put(id, new Finishing(participants, host.monotonicNanos()));
-    for (PartitionId each : List.copyOf(participants)) {
-      sendFinish(each, id, true, result -> finished(id, each, result));
-    }
-  }
-
-  private void sendFinish(
-      PartitionId participant, TransactionId id, boolean isCommitted, Consumer<Result> done) {
-    TransactionRequest request = new TransactionRequest.Finish(id, isCommitted);
-    others.send(participant, OperationId.NONE, request, log.timeoutNanos(), done);
+    participants.forEach(each -> finishRequests.add(each, id));
   }
 
   private void finished(TransactionId id, PartitionId participant, Result result) {
@@ -494,10 +505,11 @@ public final class TransactionCoordinator {
     schedule();
   }
 
-  /// Reacts to newly applied entries, or to a possible change of leadership. Schedules a check of
-  /// the unfinished transactions, and responds to the snapshots that were waiting for transactions
-  /// that have since finished.
+  /// Reacts to newly applied entries, or to a possible change of leadership. Tells the participants
+  /// of the committed transactions to finish them, schedules a check of the unfinished ones, and
+  /// responds to the snapshots that were waiting for transactions that have since finished.
   public void applied() {
+    finishRequests.send();
     if (!state.prepared().isEmpty() || !state.decided().isEmpty() || !queue.isEmpty()) {
       schedule();
     }

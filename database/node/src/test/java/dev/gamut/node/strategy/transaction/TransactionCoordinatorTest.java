@@ -20,6 +20,7 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Receipt;
 import dev.gamut.model.TableId;
 import dev.gamut.model.Value;
 import dev.gamut.node.Requests;
@@ -46,6 +47,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -107,7 +109,10 @@ final class TransactionCoordinatorTest {
 
     @Override
     public void get(
-        PartitionId partition, Bytes encodedKey, long timeoutNanos, Consumer<Result> done) {
+        PartitionId partition,
+        Bytes encodedKey,
+        long timeoutNanos,
+        BiConsumer<Result, @Nullable Receipt> done) {
       throw new AssertionError("unexpected read of " + partition);
     }
 
@@ -173,6 +178,7 @@ final class TransactionCoordinatorTest {
     Bytes payload = (isEarlierFormat ? EarlierCommands.inFormat1(command) : command).encode();
     LogEntry entry = new LogEntry(index, 1, HybridTime.ofMillis(index), payload);
     machine.apply(entry, new Store.Batch(), result -> call.answer(result, null));
+    coordinator.applied();
   }
 
   @Test
