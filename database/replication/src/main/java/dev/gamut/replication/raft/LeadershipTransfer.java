@@ -15,6 +15,8 @@ final class LeadershipTransfer {
   /// The latest term in which this replica sent `TimeoutNow`.
   private long timeoutNowTerm = -1;
 
+  private boolean isTargetTold;
+
   LeadershipTransfer(RaftState state) {
     this.state = state;
   }
@@ -25,6 +27,7 @@ final class LeadershipTransfer {
       return;
     }
     to = follower.node;
+    isTargetTold = false;
     deadlineNanos =
         state.nowNanos() + state.config.electionTimeoutMinNanos() + state.roundTripNanos;
   }
@@ -45,6 +48,12 @@ final class LeadershipTransfer {
   /// its responses, because the message may be lost.
   void maybeTell(FollowerProgress follower) {
     if (follower.node.equals(to) && follower.matchIndex == state.log.lastIndex()) {
+      if (!isTargetTold) {
+        // Entries that are appended before the target's vote request arrives would be discarded.
+        long graceNanos = state.config.electionTimeoutMinNanos() / 2 + state.roundTripNanos;
+        deadlineNanos = Math.max(deadlineNanos, state.nowNanos() + graceNanos);
+      }
+      isTargetTold = true;
       timeoutNowTerm = state.term;
       state.send(follower.node, new RaftMessage.TimeoutNow(state.term));
     }

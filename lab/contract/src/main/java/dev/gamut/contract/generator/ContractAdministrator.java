@@ -183,6 +183,10 @@ final class ContractAdministrator {
   }
 
   private Map<String, String> alteration() {
+    if (table.current.hasLeaders() && variants.chance(0.3)) {
+      return Map.of(
+          "reads", "lease".equals(table.current.options().get("reads")) ? "quorum" : "lease");
+    }
     if (table.current.hasLeaders() && variants.chance(0.5)) {
       Map<String, String> home = TableOptionsGenerator.home(table.target.sites(), draws);
       if (!home.isEmpty()) {

@@ -91,6 +91,9 @@ public final class ContractLoadGenerator {
       if (target.hasAllVariants() && settings.hasLeaders() && draws.chance(0.4)) {
         settings = settings.with(TableOptionsGenerator.home(target.sites(), draws));
       }
+      if (target.hasAllVariants() && settings.hasLeaders() && draws.chance(0.4)) {
+        settings = settings.with(Map.of("reads", "lease"));
+      }
       ScratchTable table =
           new ScratchTable(plan.prefix() + i, settings, verbs, target, schedule.originNanos());
       tables.put(table, new ContractAdministrator(table, draws.split()));
