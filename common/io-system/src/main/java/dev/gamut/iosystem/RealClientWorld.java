@@ -1,6 +1,7 @@
 package dev.gamut.iosystem;
 
 import dev.gamut.base.RandomSource;
+import dev.gamut.io.Connection;
 import dev.gamut.io.Credentials;
 import dev.gamut.iosystem.loop.FatalHandler;
 import dev.gamut.iosystem.loop.NettyLoop;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,9 +66,20 @@ public final class RealClientWorld implements ClientWorld.Provider {
   /// @param tls null for connections that are not encrypted
   public static ClientWorld openWith(
       UUID cluster, SiteLinkEmulation links, @Nullable TlsEndpoint tls) {
+    return openWith(cluster, links, tls, sockets -> sockets);
+  }
+
+  /// Opens a world whose dialer is built on the one for sockets.
+  ///
+  /// @param tls null for connections that are not encrypted
+  public static ClientWorld openWith(
+      UUID cluster,
+      SiteLinkEmulation links,
+      @Nullable TlsEndpoint tls,
+      Function<NettyDialer, Connection.Dialer> dialers) {
     LoopAlarm alarm = new LoopAlarm();
     NettyLoop loop = NettyLoop.inBackground(LOOP_NAME, new RealClock(WALL_ERROR_MILLIS), alarm);
-    return open(loop, alarm, cluster, links, tls);
+    return open(loop, alarm, cluster, links, tls, dialers);
   }
 
   /// Opens a world on a server's event loop instead of a thread of its own. The client must be
@@ -74,11 +87,15 @@ public final class RealClientWorld implements ClientWorld.Provider {
   ///
   /// @param tls null for connections that are not encrypted
   public static ClientWorld openOn(
-      EventLoop eventLoop, UUID cluster, SiteLinkEmulation links, @Nullable TlsEndpoint tls) {
+      EventLoop eventLoop,
+      UUID cluster,
+      SiteLinkEmulation links,
+      @Nullable TlsEndpoint tls,
+      Function<NettyDialer, Connection.Dialer> dialers) {
     LoopAlarm alarm = new LoopAlarm();
     NettyLoop loop =
         NettyLoop.sharing(eventLoop, LOOP_NAME, new RealClock(WALL_ERROR_MILLIS), alarm);
-    return open(loop, alarm, cluster, links, tls);
+    return open(loop, alarm, cluster, links, tls, dialers);
   }
 
   private static ClientWorld open(
@@ -86,10 +103,11 @@ public final class RealClientWorld implements ClientWorld.Provider {
       LoopAlarm alarm,
       UUID cluster,
       SiteLinkEmulation links,
-      @Nullable TlsEndpoint tls) {
+      @Nullable TlsEndpoint tls,
+      Function<NettyDialer, Connection.Dialer> dialers) {
     ClientIdentity self = ClientIdentity.of(cluster, "gamut client");
     RandomSource entropy = RandomSource.seeded(new SecureRandom().nextLong());
-    NettyDialer dialer = new NettyDialer(loop, self, links, tls);
+    Connection.Dialer dialer = dialers.apply(new NettyDialer(loop, self, links, tls));
     return new ClientWorld(loop, loop.clock(), entropy, dialer, alarm, loop);
   }
 

@@ -14,6 +14,7 @@ import dev.gamut.iosystem.loop.ThreadWorker;
 import dev.gamut.iosystem.loop.TrafficCounters;
 import dev.gamut.iosystem.network.ClientIdentity;
 import dev.gamut.iosystem.network.ClientListener;
+import dev.gamut.iosystem.network.InternalDialer;
 import dev.gamut.iosystem.network.NettyDialer;
 import dev.gamut.iosystem.network.NodeListener;
 import dev.gamut.iosystem.network.PeerLimits;
@@ -63,9 +64,9 @@ public final class RealNodeIo implements AutoCloseable {
   private final ThreadWorker journalReader;
 
   private @Nullable NodeIdentity identity;
-  private @Nullable PeerNetwork network;
+  private volatile @Nullable PeerNetwork network;
   private @Nullable ClientListener clients;
-  private @Nullable NodeListener listener;
+  private volatile @Nullable NodeListener listener;
   private volatile Network.@Nullable Receiver receiver;
   private boolean closed;
 
@@ -192,12 +193,24 @@ public final class RealNodeIo implements AutoCloseable {
   }
 
   /// The interface to other nodes as clients have it, on the first loop.
-  public Connection.Dialer dialer(UUID cluster, String software) {
+  public NettyDialer dialer(UUID cluster, String software) {
     return new NettyDialer(
         loops.getFirst(),
         ClientIdentity.of(cluster, software),
         configuration.links(),
         configuration.tls());
+  }
+
+  /// Returns the dialer of a client inside this node; see [InternalDialer]. Requires [#network].
+  ///
+  /// @param ownAddress the node's advertised address
+  public Connection.Dialer internalDialer(
+      NettyDialer sockets, String ownAddress, LongSupplier roundTripNanos) {
+    PeerNetwork peers = network;
+    if (peers == null) {
+      throw new IllegalStateException("the node has no network yet");
+    }
+    return new InternalDialer(sockets, ownAddress, () -> listener, peers, roundTripNanos);
   }
 
   /// Whoever listens by now.

@@ -13,7 +13,6 @@ import dev.gamut.client.core.ConsistentRead;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
-import dev.gamut.io.Connection;
 import dev.gamut.iosystem.RealClientWorld;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.model.Catalog;
@@ -81,7 +80,8 @@ public final class GatewayClient implements AutoCloseable {
     List<PriorityClients.Worker> clients = new ArrayList<>();
     for (EventExecutor worker : workers) {
       ClientWorld world =
-          RealClientWorld.openOn((EventLoop) worker, cluster, node.links(), node.tls());
+          RealClientWorld.openOn(
+              (EventLoop) worker, cluster, node.links(), node.tls(), node::internalDialer);
       Gamut client = connect(node, world, Priority.INTERACTIVE, api);
       clients.add(new PriorityClients.Worker(client, worker::inEventLoop));
     }
@@ -92,10 +92,11 @@ public final class GatewayClient implements AutoCloseable {
 
   /// Opens the event loop and network of a client that runs inside a node.
   public static ClientWorld openWorld(GatewayHost node) {
-    return RealClientWorld.openWith(node.gatewayConfig().cluster(), node.links(), node.tls());
+    return RealClientWorld.openWith(
+        node.gatewayConfig().cluster(), node.links(), node.tls(), node::internalDialer);
   }
 
-  /// Connects through `world`, which is closed with the client.
+  /// Connects through a world from [#openWorld], which is closed with the client.
   public static Gamut connect(
       GatewayHost node, ClientWorld world, Priority priority, ClientApi api) {
     return connect(node, world, api, config -> config.withPriority(priority));
@@ -122,16 +123,7 @@ public final class GatewayClient implements AutoCloseable {
                     ? Principal.NODE
                     : RequestAuthorizer.UNAUTHENTICATED)
             .withLimits(new ClientConfig.LimitConfig(IN_FLIGHT_BYTES_MAX, PENDING_BYTES_MAX));
-    Connection.Dialer dialer = node.internalDialer(world.dialer());
-    return Gamut.connect(
-        ClientOptions.of(adjust.apply(client), api),
-        new ClientWorld(
-            world.loop(),
-            world.clock(),
-            world.entropy(),
-            dialer,
-            world.alarm(),
-            world.resources()));
+    return Gamut.connect(ClientOptions.of(adjust.apply(client), api), world);
   }
 
   /// Returns a builder for the ranges of one transaction.

@@ -4,6 +4,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.channel.ChannelStatus;
 import dev.gamut.io.Connection;
 import dev.gamut.iosystem.loop.FatalHandler;
+import dev.gamut.iosystem.network.NettyDialer;
 import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.model.Catalog;
@@ -64,8 +65,8 @@ public interface GatewayHost {
   /// Returns whether the node has an open connection to a peer.
   boolean isConnectedTo(NodeId peer);
 
-  /// Adapts the dialer of a client that runs inside the node.
-  Connection.Dialer internalDialer(Connection.Dialer dialer);
+  /// Returns the dialer of a client inside the node, which uses `sockets` for other nodes.
+  Connection.Dialer internalDialer(NettyDialer sockets);
 
   /// Returns the mode that the health checks report, such as `serving`.
   CompletableFuture<String> modeSoon();

@@ -16,7 +16,7 @@ import dev.gamut.iosystem.MachineResourceConfig;
 import dev.gamut.iosystem.RealNodeIo;
 import dev.gamut.iosystem.loop.FatalHandler;
 import dev.gamut.iosystem.loop.NettyLoop;
-import dev.gamut.iosystem.network.InternalDialer;
+import dev.gamut.iosystem.network.NettyDialer;
 import dev.gamut.iosystem.network.PeerNetwork;
 import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.iosystem.tls.TlsEndpoint;
@@ -179,8 +179,8 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
             List.copyOf(world.loops()),
             world.clock(),
             network,
-            new InternalDialer(
-                world.dialer(cluster(config), SOFTWARE), config.localAliases(), network),
+            world.internalDialer(
+                world.dialer(cluster(config), SOFTWARE), config.self().frameAddress(), () -> 0),
             world.newEntropy(),
             stores,
             recovered,
@@ -495,8 +495,8 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
   }
 
   @Override
-  public Connection.Dialer internalDialer(Connection.Dialer dialer) {
-    return new InternalDialer(dialer, config.localAliases(), network, gateways()::roundTripNanos);
+  public Connection.Dialer internalDialer(NettyDialer sockets) {
+    return world.internalDialer(sockets, config.self().frameAddress(), gateways()::roundTripNanos);
   }
 
   /// See [PeerAddressBook#search].

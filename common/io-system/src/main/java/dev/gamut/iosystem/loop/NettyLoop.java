@@ -52,6 +52,7 @@ public final class NettyLoop implements Loop, AutoCloseable {
   private final Mailbox mailbox = new Mailbox();
   private final TimerHeap timers = new TimerHeap();
   private final Set<Channel> channels = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<Runnable> closeListeners = Collections.newSetFromMap(new IdentityHashMap<>());
   private final WriterPool writers = new WriterPool();
   private final ArrayDeque<Runnable> turnEndTasks = new ArrayDeque<>();
   private final TrafficCounters traffic = new TrafficCounters();
@@ -297,6 +298,16 @@ public final class NettyLoop implements Loop, AutoCloseable {
     channels.remove(channel);
   }
 
+  /// Registers a task that [#close] runs on this loop, even if the loop has failed. It closes a
+  /// connection that has no channel. From this loop only.
+  public void addCloseListener(Runnable listener) {
+    closeListeners.add(listener);
+  }
+
+  public void removeCloseListener(Runnable listener) {
+    closeListeners.remove(listener);
+  }
+
   /// Closes the channels and ends its own thread; bounded in time. Not from the loop itself.
   @Override
   public void close() {
@@ -318,6 +329,7 @@ public final class NettyLoop implements Loop, AutoCloseable {
     for (Channel channel : List.copyOf(channels)) {
       var unused = channel.close();
     }
+    List.copyOf(closeListeners).forEach(Runnable::run);
   }
 
   /// Writers for what leaves at the end of a turn: a loop's connections share a few instead of

@@ -45,7 +45,7 @@ public final class ClientListener {
   private final ClientLimits limits;
   private final IntFunction<Connection.Handler> handlers;
   private final ConnectionLimiter places;
-  private final Set<FrameSocket> open = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<FrameConnection> open = Collections.newSetFromMap(new IdentityHashMap<>());
   private final AtomicInteger connections = new AtomicInteger();
 
   /// Bytes that wait for clients which read slowly.
@@ -96,6 +96,30 @@ public final class ClientListener {
     Line line = new Line(address, handlers.apply(index), List.of(socket));
     line.unchecked = hello;
     accept(socket, hello.payloadSizeMax(), line, index);
+  }
+
+  /// Connects a client inside this node, for which [#enter] gave a place.
+  ///
+  /// @param onAccept runs on the connection's loop, before the node sends anything
+  void accept(
+      InProcessConnection client,
+      InProcessConnection.Identity identity,
+      Hello hello,
+      Runnable onAccept) {
+    int index = Math.floorMod(next++, loops.size());
+    NettyLoop loop = loops.get(index);
+    String address = InProcessConnection.ADDRESS;
+    Line line = new Line(address, handlers.apply(index), List.of());
+    line.unchecked = hello;
+    var connection = new InProcessConnection(loop, line, address, limits.outputBytesMax());
+    open.add(connection);
+    connections.incrementAndGet();
+    loop.post(
+        () -> {
+          connection.accept(client, identity, hello.payloadSizeMax());
+          onAccept.run();
+          line.begin(connection);
+        });
   }
 
   /// Takes the two places of a relayed connection, or says why it cannot.
@@ -155,26 +179,26 @@ public final class ClientListener {
   /// loop.
   public void stop(String reason) {
     stopping = true;
-    for (FrameSocket socket : List.copyOf(open)) {
+    for (FrameConnection socket : List.copyOf(open)) {
       socket.loop().post(() -> socket.goodbye(reason));
     }
   }
 
   /// Ends the connections of those whose certificates are not believed any more; on the first loop.
   void checkAgain(TlsEndpoint tls) {
-    for (FrameSocket socket : open) {
+    for (FrameConnection socket : open) {
       socket.loop().post(() -> socket.checkAgain(tls));
     }
   }
 
-  private void leave(FrameSocket socket, String address) {
+  private void leave(FrameConnection socket, String address) {
     open.remove(socket);
     places.leave(address);
     connections.decrementAndGet();
   }
 
   /// The connection of one client after the handshake.
-  private final class Line implements FrameSocketHandler {
+  private final class Line implements FrameSocketHandler, InProcessConnection.Owner {
     private final String address;
     private final Connection.Handler handler;
 
@@ -197,15 +221,14 @@ public final class ClientListener {
       this.handler = handler;
     }
 
-    void begin(FrameSocket socket) {
+    void begin(FrameConnection socket) {
       watchIdleness(socket);
       handler.opened(socket);
     }
 
     /// One timer a connection, set anew only when it has run: activity costs nothing.
-    private void watchIdleness(FrameSocket socket) {
-      long last = Math.max(socket.lastReceivedNanos(), socket.lastSentNanos());
-      long end = last + limits.idleNanos();
+    private void watchIdleness(FrameConnection socket) {
+      long end = socket.lastActiveNanos() + limits.idleNanos();
       if (socket.loop().clock().monotonicNanos() - end >= 0) {
         socket.goodbye("idle for too long");
         return;
@@ -219,6 +242,11 @@ public final class ClientListener {
       if (kind != FrameKind.DATA) {
         throw new MalformedException("unexpected " + kind + " frame after the handshake");
       }
+      deliver(socket, payload);
+    }
+
+    @Override
+    public void deliver(FrameConnection socket, Bytes payload) {
       if (unchecked != null && self.instance().getAsLong() != 0) {
         Refused refused = self.checkInstance(unchecked);
         if (refused != null) {
@@ -250,6 +278,16 @@ public final class ClientListener {
       return !slow;
     }
 
+    @Override
+    public boolean mayQueue(long bytes, long limitedBytes) {
+      return mayWait(bytes, limitedBytes);
+    }
+
+    @Override
+    public void backlogCleared() {
+      count(0);
+    }
+
     private long count(long bytes) {
       long more = bytes - counted;
       counted = bytes;
@@ -267,6 +305,11 @@ public final class ClientListener {
 
     @Override
     public void ended(FrameSocket socket, String reason) {
+      closed(socket, reason);
+    }
+
+    @Override
+    public void closed(FrameConnection socket, String reason) {
       count(0);
       if (slow) {
         LOG.warn(LogLine.of("client-closed", "from", address, "reason", reason));

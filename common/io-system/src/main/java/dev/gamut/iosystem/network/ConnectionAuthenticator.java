@@ -9,6 +9,8 @@ import dev.gamut.iosystem.tls.UntrustedException;
 import dev.gamut.model.User;
 import dev.gamut.wire.frame.Hello;
 import dev.gamut.wire.frame.Hello.ConnectionRole;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +41,20 @@ final class ConnectionAuthenticator {
     }
     Finding finding = session == null ? plain(hello) : judge(tls, session, hello);
     return tls.acceptsPlain() ? letIn(finding, address) : finding;
+  }
+
+  /// Authenticates a client inside this node as if it had presented the node's certificates.
+  Finding judgeInProcess(List<X509Certificate> chain) {
+    if (tls == null) {
+      return new Finding.Known(Caller.ANYBODY);
+    }
+    Finding finding;
+    try {
+      finding = new Finding.Known(caller(tls.callerOf(chain), tls.token()));
+    } catch (UntrustedException e) {
+      finding = new Finding.Refused(String.valueOf(e.getMessage()));
+    }
+    return tls.acceptsPlain() ? letIn(finding, InProcessConnection.ADDRESS) : finding;
   }
 
   /// While a cluster changes over nobody is sent away, but whoever would be later is told, so that

@@ -6,7 +6,6 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.io.Caller;
-import dev.gamut.io.Connection;
 import dev.gamut.iosystem.loop.NettyLoop;
 import dev.gamut.iosystem.loop.TrafficCounters;
 import dev.gamut.iosystem.tls.TlsEndpoint;
@@ -40,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// What is sent in a turn gathers in one heap array, borrowed from the loop, and leaves at the end
 /// of the turn as one buffer in one write: a buffer, a promise and a write for every small frame
 /// would cost several times more than the frame.
-final class FrameSocket extends ChannelInboundHandlerAdapter implements Connection {
+final class FrameSocket extends ChannelInboundHandlerAdapter implements FrameConnection {
   private static final int GATHERED_SIZE_MAX = 256 << 10;
 
   /// From here on a payload goes from its own array to the network's buffer, without the detour.
@@ -81,7 +80,8 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
     lastSentNanos = lastReceivedNanos;
   }
 
-  NettyLoop loop() {
+  @Override
+  public NettyLoop loop() {
     return loop;
   }
 
@@ -151,8 +151,8 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
     return handler == null ? null : handler.engine().getSession();
   }
 
-  /// Says goodbye to whoever has shown a certificate that is not believed any more.
-  void checkAgain(TlsEndpoint tls) {
+  @Override
+  public void checkAgain(TlsEndpoint tls) {
     SSLSession session = session();
     NettyLoop owning = loop;
     if (session != null) {
@@ -183,6 +183,11 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
 
   long lastReceivedNanos() {
     return lastReceivedNanos;
+  }
+
+  @Override
+  public long lastActiveNanos() {
+    return Math.max(lastReceivedNanos, lastSentNanos);
   }
 
   long lastSentNanos() {
@@ -314,12 +319,13 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
   }
 
   /// Asks a client to finish its requests and close. Earlier releases ignore a pong's payload.
-  void announceDrain() {
+  @Override
+  public void announceDrain() {
     send(FrameKind.PONG, Bytes.wrap(new byte[] {1}));
   }
 
-  /// Tells the other end why before closing, if it still listens.
-  void goodbye(String reason) {
+  @Override
+  public void goodbye(String reason) {
     closeAfter(FrameKind.GOODBYE, new GoodbyeFrame(reason).encode(), reason);
   }
 

@@ -53,6 +53,14 @@ public final class NettyDialer implements Connection.Dialer {
     this.links = links;
   }
 
+  NettyLoop loop() {
+    return loop;
+  }
+
+  ClientIdentity identity() {
+    return self;
+  }
+
   /// From any thread; the handler is called on this dialer's loop.
   @Override
   public void dial(String address, Connection.Handler handler) {

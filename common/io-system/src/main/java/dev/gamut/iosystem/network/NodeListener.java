@@ -28,6 +28,8 @@ import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -63,7 +65,7 @@ public final class NodeListener {
   private final ConnectionLimiter halfOpen;
   private final DuplicateLogFilter refusals = new DuplicateLogFilter();
   private final LogRateLimiter signIns = new LogRateLimiter();
-  private @Nullable Channel channel;
+  private volatile @Nullable Channel channel;
 
   /// Limits for strangers, before they have said who they are.
   ///
@@ -176,6 +178,66 @@ public final class NodeListener {
     loop.schedule(next, () -> tls.refresh(() -> loop.post(() -> watchCertificates(tls, now))));
   }
 
+  /// Returns whether the port is open; from any thread.
+  boolean isListening() {
+    Channel bound = channel;
+    return bound != null && bound.isOpen();
+  }
+
+  /// Performs the handshake of a client inside this node, with the same checks as on the port; from
+  /// any thread.
+  ///
+  /// @param respond receives the response, on any of the node's loops
+  void connect(InProcessConnection client, Hello hello, Consumer<HandshakeResponse> respond) {
+    loop.post(() -> greetInProcess(client, hello, respond));
+  }
+
+  private void greetInProcess(
+      InProcessConnection client, Hello hello, Consumer<HandshakeResponse> respond) {
+    String address = InProcessConnection.ADDRESS;
+    String caller = "client " + hello.software();
+    List<X509Certificate> chain = tls == null ? List.of() : tls.chain();
+    Refused refusal;
+    switch (callers.judgeInProcess(chain)) {
+      case Finding.Refused(String reason) -> refusal = refuseSignIn(address, address, reason);
+      case Finding.Known(Caller proven) -> {
+        HandshakeResponse answer = self.answer(hello);
+        refusal = answer instanceof Refused refused ? refused : clients.enter(address);
+        if (refusal == null && answer instanceof Welcome welcome) {
+          refusals.forget(caller + " at " + address);
+          Welcome stamped = stamped(welcome);
+          var identity = new InProcessConnection.Identity(proven, chain);
+          clients.accept(client, identity, hello, () -> respond.accept(stamped));
+        }
+      }
+    }
+    if (refusal != null) {
+      if (refusal.reason() != Refused.Reason.WRONG_NODE) {
+        logRefusal(refusal, caller, address);
+      }
+      respond.accept(refusal);
+    }
+  }
+
+  private Welcome stamped(Welcome welcome) {
+    return welcome.at(loop.clock().monotonicNanos()).withRoundTrip(roundTripNanos.getAsLong());
+  }
+
+  /// Audits a failed authentication, and returns the response.
+  private Refused refuseSignIn(String address, String remote, String reason) {
+    if (signIns.isNews(address + reason, loop.clock().monotonicNanos())) {
+      AUDIT_LOG.info(LogLine.of("sign-in-refused", "from", remote, "reason", reason));
+    }
+    return self.refuse(Refused.Reason.OTHER, reason);
+  }
+
+  private void logRefusal(Refused refused, String caller, String address) {
+    if (refusals.isNews(caller + " at " + address, refused.text())) {
+      LOG.warn(
+          LogLine.of("caller-refused", "caller", caller, "at", address, "reason", refused.text()));
+    }
+  }
+
   /// Accepts no more; not from the loop.
   public void close() {
     if (channel != null) {
@@ -235,13 +297,8 @@ public final class NodeListener {
                   : "client " + hello.software())
               + (session == null ? "" : " with TLS");
       switch (callers.judge(session, hello, address)) {
-        case Finding.Refused(String reason) -> {
-          if (signIns.isNews(address + reason, loop.clock().monotonicNanos())) {
-            AUDIT_LOG.info(
-                LogLine.of("sign-in-refused", "from", socket.remote(), "reason", reason));
-          }
-          refuse(socket, self.refuse(Refused.Reason.OTHER, reason), caller);
-        }
+        case Finding.Refused(String reason) ->
+            refuse(socket, refuseSignIn(address, socket.remote(), reason), caller);
         case Finding.Known known -> greet(socket, hello, known.caller(), caller);
       }
     }
@@ -307,9 +364,7 @@ public final class NodeListener {
     private void welcome(FrameSocket socket, Hello hello, Welcome welcome, String caller) {
       leave();
       refusals.forget(caller + " at " + address);
-      long now = loop.clock().monotonicNanos();
-      socket.send(
-          FrameKind.WELCOME, welcome.at(now).withRoundTrip(roundTripNanos.getAsLong()).encode());
+      socket.send(FrameKind.WELCOME, stamped(welcome).encode());
       switch (hello.role()) {
         case PEER -> peers.accept(socket, hello);
         case CLIENT, RELAYED_CLIENT, RELAYED_ADMINISTRATOR, RELAYED_NODE ->
@@ -318,11 +373,7 @@ public final class NodeListener {
     }
 
     private void refuse(FrameSocket socket, Refused refused, String caller) {
-      if (refusals.isNews(caller + " at " + address, refused.text())) {
-        LOG.warn(
-            LogLine.of(
-                "caller-refused", "caller", caller, "at", address, "reason", refused.text()));
-      }
+      logRefusal(refused, caller, address);
       socket.closeAfter(FrameKind.REFUSED, refused.encode(), "refused: " + refused.text());
     }
 

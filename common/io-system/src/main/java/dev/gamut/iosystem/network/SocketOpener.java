@@ -50,8 +50,8 @@ public final class SocketOpener {
 
   private static final int KEEPALIVE_INTERVAL_SECONDS = 5;
   private static final int KEEPALIVE_PROBES = 3;
-  private static final int WRITABLE_BELOW = 512 << 10;
-  private static final int UNWRITABLE_ABOVE = 1 << 20;
+  static final int WRITABLE_BELOW = 512 << 10;
+  static final int UNWRITABLE_ABOVE = 1 << 20;
 
   private final NettyLoop loop;
 

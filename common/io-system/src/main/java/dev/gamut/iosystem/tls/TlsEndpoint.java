@@ -125,6 +125,11 @@ public final class TlsEndpoint {
     return folder.current().holder();
   }
 
+  /// Returns the certificates that this end currently presents, starting with its own.
+  public List<X509Certificate> chain() {
+    return folder.current().chain();
+  }
+
   /// Whether the files were read within the last second.
   public boolean isFresh() {
     return folder.isFresh();
@@ -237,7 +242,14 @@ public final class TlsEndpoint {
   ///
   /// @throws UntrustedException when the certificate is not to be believed
   public CertificateIdentity callerOf(SSLSession session) throws UntrustedException {
-    X509Certificate[] chain = certificates(session);
+    return callerOf(List.of(certificates(session)));
+  }
+
+  /// Returns the identity of a caller that has these certificates.
+  ///
+  /// @throws UntrustedException if they are not trusted
+  public CertificateIdentity callerOf(List<X509Certificate> presented) throws UntrustedException {
+    X509Certificate[] chain = presented.toArray(X509Certificate[]::new);
     if (chain.length > 0) {
       trust.checkCaller(chain);
     }
@@ -253,10 +265,15 @@ public final class TlsEndpoint {
   ///
   /// @param refused hears, from the worker, why it is not to be believed any more
   public void checkAgain(SSLSession session, Consumer<String> refused) {
+    checkAgain(List.of(certificates(session)), refused);
+  }
+
+  /// Has a worker check a caller's certificates again, and report why they are no longer trusted.
+  public void checkAgain(List<X509Certificate> chain, Consumer<String> refused) {
     TlsWorkers.FILES.execute(
         () -> {
           try {
-            var unused = callerOf(session);
+            var unused = callerOf(chain);
           } catch (UntrustedException e) {
             refused.accept(String.valueOf(e.getMessage()));
           }

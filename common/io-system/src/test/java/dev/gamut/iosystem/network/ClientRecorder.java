@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 final class ClientRecorder implements Connection.Handler {
   final CompletableFuture<Connection> opened = new CompletableFuture<>();
   final CompletableFuture<String> closed = new CompletableFuture<>();
+  final CompletableFuture<Void> draining = new CompletableFuture<>();
   final LinkedBlockingQueue<Bytes> frames = new LinkedBlockingQueue<>();
 
   @Override
@@ -27,6 +28,11 @@ final class ClientRecorder implements Connection.Handler {
   @Override
   public void closed(Connection connection, String reason) {
     closed.complete(reason);
+  }
+
+  @Override
+  public void draining() {
+    draining.complete(null);
   }
 
   Connection awaitOpened() throws Exception {

@@ -6,12 +6,10 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.gateway.AllowedOrigins;
 import dev.gamut.gateway.redis.RedisConfig;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -160,19 +158,6 @@ public record NodeConfig(
   /// Resolves the address of one of the node's ports.
   public InetSocketAddress listenAddress(int port) {
     return new InetSocketAddress(listenHost(), port);
-  }
-
-  /// Maps the advertised address to the one at which the node reaches itself, if they differ. The
-  /// advertised one may not resolve yet, or may work only from outside a NAT.
-  public Map<String, String> localAliases() {
-    if (process.listen() == null) {
-      return Map.of();
-    }
-    int port = self().framePort();
-    InetAddress bound = listenAddress(port).getAddress();
-    boolean isWildcard = bound != null && bound.isAnyLocalAddress();
-    String host = isWildcard ? InetAddress.getLoopbackAddress().getHostAddress() : listenHost();
-    return Map.of(self().frameAddress(), host + ":" + port);
   }
 
   /// The cluster's name on the wire: a constant upper half, so that a foreign frame that happens to

@@ -137,7 +137,6 @@ final class NodeOptionsTest {
     NodeConfig config = options("SINGLE_NODE=true", environment).read();
     assertEquals("localhost:7400", config.self().frameAddress());
     assertEquals("0.0.0.0", config.listenHost());
-    assertEquals(Map.of("localhost:7400", "127.0.0.1:7400"), config.localAliases());
   }
 
   @Test
