@@ -177,7 +177,7 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
     NodeEnvironment dependencies =
         new NodeEnvironment(
             List.copyOf(world.loops()),
-            world.clock(),
+            new ServerClock(world.clock()),
             network,
             world.internalDialer(
                 world.dialer(cluster(config), SOFTWARE), config.self().frameAddress(), () -> 0),
