@@ -10,7 +10,10 @@ public enum ClientApi {
   REDIS("the Redis port"),
 
   /// Background work of a node, such as building an index.
-  NODE("a node");
+  NODE("a node"),
+
+  /// A command that measures latency, and whose requests must not be taken for an application's.
+  PROBE("a latency measurement");
 
   private final String description;
 

@@ -56,7 +56,7 @@ public final class RequestRules {
   /// covers the rules of clients and gateways as well as those of nodes.
   public static @Nullable Rejection check(TableUse use, TableSpec table) {
     Rejection byInterface = use.api() == ClientApi.REDIS ? redis(table) : null;
-    if (byInterface != null || use.api() == ClientApi.NODE) {
+    if (byInterface != null || use.api() == ClientApi.NODE || use.api() == ClientApi.PROBE) {
       return byInterface;
     }
     RequestShape shape = use.shape();

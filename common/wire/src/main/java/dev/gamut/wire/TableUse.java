@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
 ///          26-29   interface   ClientApi
 ///          30      not part of the use, see LongTtlCompatibility
 ///          31      reserved, 0
-///          32-63   release     Release.number
+///          32-55   release     Release.number
+///          56-62   not part of the use, see RequestOrigin
+///          63      reserved, 0
 ///
 /// The node status reports the latest 256 uses of each table and event loop as
 /// `use_TABLE_CODE_seconds_ago`, with the code in hexadecimal.
@@ -49,7 +51,8 @@ public record TableUse(ClientApi api, Release release, RequestIntent intent, Req
 
   /// Returns the [#code] of a request's use; 0 if it is no application's use of a table.
   public static long codeOf(Request request) {
-    long described = request.envelope().use() & ~LongTtlCompatibility.READABLE;
+    long described =
+        request.envelope().use() & ~(LongTtlCompatibility.READABLE | RequestOrigin.MASK);
     return described != 0
         ? described
         : new TableUse(
@@ -94,7 +97,17 @@ public record TableUse(ClientApi api, Release release, RequestIntent intent, Req
             bits(code, 10, 8),
             bits(code, 18, 3),
             bits(code, 21, 1) != 0);
-    return new TableUse(APIS.get(api), new Release(code >>> 32), INTENTS.get(intent), shape);
+    return new TableUse(APIS.get(api), new Release(bits(code, 32, 24)), INTENTS.get(intent), shape);
+  }
+
+  /// Returns whether a code describes a call that [RequestOrigin] counts, without decoding it.
+  public static boolean isOfApplication(long code) {
+    int api = bits(code, 26, 4);
+    // An application's get also has the internal intent if it uses the table's default level.
+    return api < APIS.size()
+        && RequestOrigin.isCounted(APIS.get(api))
+        && (bits(code, 22, 4) != RequestIntent.INTERNAL.ordinal()
+            || bits(code, 0, 4) == Kind.GET.ordinal());
   }
 
   private static int bits(long code, int from, int count) {

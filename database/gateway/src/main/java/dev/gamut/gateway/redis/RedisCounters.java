@@ -22,6 +22,7 @@ public final class RedisCounters {
 
   final AtomicInteger subscribers = new AtomicInteger();
   final LongAdder evictions = new LongAdder();
+  private final RedisOrigins origins = new RedisOrigins();
   private final LongAdder commands = new LongAdder();
   private final Map<String, LongAdder> errors = new TreeMap<>();
 
@@ -47,6 +48,11 @@ public final class RedisCounters {
       String code = CODES.stream().filter(text::startsWith).findFirst().orElse(OTHER);
       Objects.requireNonNull(errors.get(code)).increment();
     }
+  }
+
+  /// Returns the recent commands by table, for the node's status.
+  public RedisOrigins origins() {
+    return origins;
   }
 
   /// Returns the current values.

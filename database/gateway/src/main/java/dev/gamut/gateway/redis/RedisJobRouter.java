@@ -98,6 +98,7 @@ final class RedisJobRouter {
   }
 
   void submit(String table, Job job, long size, Consumer<Resp> done) {
+    node.countOrigin(table, job);
     if (node.shared.service.restriction(table) != null) {
       enqueue(table, job, done);
       return;

@@ -2,6 +2,7 @@ package dev.gamut.gateway.redis;
 
 import dev.gamut.gateway.GatewayHost;
 import dev.gamut.node.request.RequestAuthorizer;
+import dev.gamut.redis.command.Job;
 import io.netty.channel.EventLoop;
 
 /// The node as the Redis connections of one event loop see it. Confined to that loop.
@@ -22,6 +23,11 @@ final class RedisNode {
 
   RedisConfig config() {
     return config;
+  }
+
+  /// Counts a job as a request from this node's site.
+  void countOrigin(String table, Job job) {
+    shared.counters.origins().count(node.catalog(), shared.host.self(), table, job);
   }
 
   RequestAuthorizer access() {

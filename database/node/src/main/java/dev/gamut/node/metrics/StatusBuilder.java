@@ -7,6 +7,7 @@ import dev.gamut.node.request.TableLatencies;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
+import dev.gamut.wire.RequestOrigin;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -88,7 +89,10 @@ public final class StatusBuilder {
   /// Combines a metric of two loops. Sizes and counts are added; of two ages, the lower is used.
   private static long combined(String name, long one, long other) {
     boolean isTotal =
-        name.endsWith("_bytes") || name.startsWith("replicas_") || name.startsWith("transfers_");
+        name.endsWith("_bytes")
+            || name.startsWith("replicas_")
+            || name.startsWith("transfers_")
+            || name.startsWith(RequestOrigin.FIGURE_START);
     return isTotal ? one + other : Math.min(one, other);
   }
 

@@ -33,6 +33,7 @@ public final class RecentLoad {
   private int[] answeredBefore = new int[0];
   private final List<@Nullable TableWindow> tables = new ArrayList<>();
   private final KeySampler keys = new KeySampler();
+  private final OriginCounters origins = new OriginCounters();
 
   /// The counters of one table.
   private static final class TableWindow {
@@ -99,6 +100,7 @@ public final class RecentLoad {
     count(request.envelope().partition());
     TableWindow window = windowOf(table);
     window.answered++;
+    origins.served(table, request, nowNanos);
     if (kind.isTimed()) {
       window.add(nanos);
       if (keys.shouldSample()) {
@@ -191,6 +193,11 @@ public final class RecentLoad {
       }
     }
     second = now;
+  }
+
+  /// Returns the counts of the last minutes' requests by table and site.
+  public OriginCounters origins() {
+    return origins;
   }
 
   /// Forgets tables that were dropped.

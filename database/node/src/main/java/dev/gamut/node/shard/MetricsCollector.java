@@ -80,6 +80,7 @@ public final class MetricsCollector {
       figures.put(NodeStatus.OPEN_VIEWS, shard.views().count());
     }
     shard.counters().requests().uses().addFigures(figures, shard.monotonicNanos());
+    shard.counters().requests().recent().origins().addFigures(figures, shard.monotonicNanos());
     for (Replica replica : shard.replicas().values()) {
       TableId table = replica.descriptor().table();
       figures.computeIfAbsent(

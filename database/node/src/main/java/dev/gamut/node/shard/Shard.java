@@ -268,6 +268,7 @@ public final class Shard implements ConnectionHost {
             ? Set.of()
             : catalog.userTables().stream().map(Table::id).collect(Collectors.toSet());
     counters.retainTables(changed);
+    counters.requests().recent().origins().follow(catalog);
     load.admission().apply(partitionTables);
     load.degradations().apply(catalog);
   }

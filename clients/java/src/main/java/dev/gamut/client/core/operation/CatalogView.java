@@ -23,6 +23,7 @@ import dev.gamut.model.internal.TableState;
 import dev.gamut.rpc.RequestChannel;
 import dev.gamut.rpc.RequestChannels;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.RequestOrigin;
 import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.wire.TransactionRequest.Submitted;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class CatalogView {
   private final Catalog catalog;
   private final String site;
+  private final int origin;
 
   /// The nodes in the client's site, or all nodes if it has no site.
   private final Set<RequestChannel> near = new HashSet<>();
@@ -90,6 +92,7 @@ public final class CatalogView {
   CatalogView(Catalog catalog, RequestChannels peers, String site, @Nullable CatalogView older) {
     this.catalog = catalog;
     this.site = site;
+    this.origin = RequestOrigin.of(catalog, site);
     for (Member member : catalog.members()) {
       RequestChannel peer = peers.at(member.address());
       nodes.put(member.id(), peer);
@@ -172,6 +175,11 @@ public final class CatalogView {
   /// Returns the client's site, or an empty string if it has none.
   String site() {
     return site;
+  }
+
+  /// Returns the client's site as its requests state it; see [RequestOrigin].
+  int origin() {
+    return origin;
   }
 
   /// Whether a node is in the client's site.

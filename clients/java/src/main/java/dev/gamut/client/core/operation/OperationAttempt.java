@@ -34,6 +34,7 @@ import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Request;
+import dev.gamut.wire.RequestOrigin;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.WriteRetryHistory;
 import java.util.List;
@@ -147,6 +148,13 @@ final class OperationAttempt extends ChannelRequest {
         : code;
   }
 
+  private long originBits() {
+    CatalogView view = pending.dispatcher.catalog().view();
+    return view == null
+        ? 0
+        : RequestOrigin.bits(view.origin(), pending.dispatcher.api(), pending.operation);
+  }
+
   private Envelope envelope(long requestId, long nowNanos) {
     SessionView session = pending.terms.session();
     PartitionId partition = route == null ? PartitionId.CATALOG : route.partition();
@@ -163,7 +171,7 @@ final class OperationAttempt extends ChannelRequest {
         pending.operation.isUrgent() ? Priority.CONTROL : pending.dispatcher.config().priority(),
         Math.max(0, pending.deadlineNanos - nowNanos),
         id,
-        statesFormat ? Catalog.LAST_FORMAT : use(),
+        statesFormat ? Catalog.LAST_FORMAT : use() | originBits(),
         pending.terms.level(),
         session == null ? Bytes.EMPTY : withCausalPast(need(session, partition), session),
         partition,
