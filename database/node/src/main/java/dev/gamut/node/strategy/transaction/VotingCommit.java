@@ -185,7 +185,7 @@ final class VotingCommit implements VotingAttempt.Listener {
         partition,
         last.encodedKey(),
         coordinator.log.timeoutNanos(),
-        result -> {
+        (result, _) -> {
           if (result instanceof Result.Found(Item item)) {
             ranges.setLastResult(query, item.single().value());
           }
