@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Invariant;
 import dev.gamut.base.Text;
+import dev.gamut.model.internal.HomeSite;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,8 @@ public final class AlterationRules {
   public static Table apply(Catalog catalog, Table table, TableAlteration change) {
     Invariant.require(
         !GlobalIndex.isTable(table.spec()) || change.options().keySet().equals(Set.of("replicas")),
-        "'%s' is an index: only its number of replicas can be changed",
+        "'%s' is an index: only its number of replicas can be changed. It has the home site and"
+            + " read mode of its table",
         table.name());
     TableSpec changed = change.of(table.spec());
     boolean isMore = changed.replicaCount() > table.spec().replicaCount();
@@ -32,6 +34,9 @@ public final class AlterationRules {
             : null;
     if (fault == null) {
       fault = synchronousIndexFault(catalog, table, changed);
+    }
+    if (fault == null) {
+      fault = HomeSite.fault(catalog, changed, table.spec());
     }
     if (fault != null) {
       throw new IllegalArgumentException(fault);

@@ -4,6 +4,7 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Crc32c;
 import dev.gamut.base.Text;
+import dev.gamut.model.internal.HomeSite;
 import dev.gamut.model.internal.SystemTables;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,7 @@ public final class CopyRules {
       return "table '" + table.name() + "' has no items yet: drop it and create it again";
     }
     String fault = indexFault(catalog, table, wanted);
+    fault = fault == null ? HomeSite.fault(catalog, wanted, table.spec()) : fault;
     return fault == null ? PlacementRules.fault(catalog, wanted) : fault;
   }
 

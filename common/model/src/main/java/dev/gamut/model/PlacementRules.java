@@ -2,6 +2,7 @@ package dev.gamut.model;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
+import dev.gamut.model.internal.HomeSite;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -15,6 +16,12 @@ public final class PlacementRules {
   public static @Nullable String fault(Catalog catalog, TableSpec spec) {
     String wrong = spec.strategy().isOfSites() ? wrongInSites(catalog, spec) : null;
     return wrong == null ? tooMany(catalog, spec) : wrong;
+  }
+
+  /// Returns the reason why a table cannot be created: a [#fault], or an unknown home site.
+  public static @Nullable String faultOfNew(Catalog catalog, TableSpec spec) {
+    String fault = fault(catalog, spec);
+    return fault == null ? HomeSite.fault(catalog, spec, null) : fault;
   }
 
   /// Returns an error message if a table has more replicas than there are nodes, or null otherwise.

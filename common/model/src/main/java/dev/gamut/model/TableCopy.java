@@ -209,12 +209,16 @@ public final class TableCopy {
   public static @Nullable TableSpec before(TableSpec table) {
     TableSpec kind = kindBefore(table);
     TableSettings settings = forNew(table).settings();
-    return kind == null
-        ? null
-        : kind.named(table.name())
-            .withTtl(Duration.ofMillis(table.ttlMillis()))
-            .with(settings)
-            .with(settings.defaultLevel());
+    if (kind == null) {
+      return null;
+    }
+    for (TableOption<?> option : TableOptions.ALL) {
+      settings = option.isFor(kind.strategy()) ? settings : settings.with(option.name(), "");
+    }
+    return kind.named(table.name())
+        .withTtl(Duration.ofMillis(table.ttlMillis()))
+        .with(settings)
+        .with(settings.defaultLevel());
   }
 
   /// Returns a target table that is marked as reverting the last migration of a table.

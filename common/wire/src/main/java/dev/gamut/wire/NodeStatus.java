@@ -159,6 +159,12 @@ public record NodeStatus(
     return "too_few_" + partition + "_reached";
   }
 
+  /// Returns the name of the figure that is present while a node leads a partition outside its home
+  /// site by an operator's choice.
+  public static String chosenLeaderFigure(PartitionId partition) {
+    return "chosen_" + partition + "_leader";
+  }
+
   /// Returns the name of the figure that is present while nothing arrives directly from a peer.
   public static String linkDownFigure(NodeId peer) {
     return "link_down_" + peer;

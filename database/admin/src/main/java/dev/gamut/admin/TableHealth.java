@@ -68,8 +68,7 @@ record TableHealth(
   }
 
   /// Whether another replica has had for a while what this one lacks.
-  private static boolean isBehind(
-      NodeId node, Collection<NodeStatus.@Nullable ReplicaStatus> replicas) {
+  static boolean isBehind(NodeId node, Collection<NodeStatus.@Nullable ReplicaStatus> replicas) {
     for (NodeStatus.@Nullable ReplicaStatus replica : replicas) {
       if (replica != null) {
         for (NodeStatus.PeerStatus peer : replica.peers()) {
@@ -119,6 +118,7 @@ record TableHealth(
           }
         });
     longest(sites).forEach((site, millis) -> troubles.add(behind(site, millis)));
+    AwayLeaders.of(table, facts).forEach(away -> troubles.add(away.toText()));
     DegradationView degradation = DegradationView.of(table, facts.members());
     if (degradation.isOn()) {
       troubles.add(

@@ -32,7 +32,7 @@ public final class TableText {
           order(spec),
           replicas(spec),
           spec.partitionCount(),
-          expiry(spec));
+          leadership(spec) + expiry(spec));
     }
     return Text.format(
         "%s: %s, by %s, %s x %s%s%s",
@@ -42,7 +42,7 @@ public final class TableText {
         Text.count(spec.partitionCount(), "partition"),
         replicas(spec),
         quorums(spec),
-        expiry(spec));
+        leadership(spec) + expiry(spec));
   }
 
   private static String replicas(TableSpec spec) {
@@ -52,6 +52,12 @@ public final class TableText {
 
   private static String expiry(TableSpec spec) {
     return spec.ttlMillis() == 0 ? "" : ", items expire after " + TimeToLive.text(spec.ttlMillis());
+  }
+
+  private static String leadership(TableSpec spec) {
+    String home = TableOptions.HOME.of(spec);
+    return (home == null ? "" : ", home " + home)
+        + (TableOptions.READS.of(spec) == null ? "" : ", lease reads");
   }
 
   /// What fits on a narrow terminal.
@@ -71,7 +77,7 @@ public final class TableText {
             spec.strategy().label(),
             Text.count(spec.partitionCount(), "partition"),
             replicas(spec),
-            quorums);
+            quorums + leadership(spec));
   }
 
   /// What the quorums of a leaderless table come to, in the words of the field.

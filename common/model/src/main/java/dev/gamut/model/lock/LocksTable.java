@@ -3,6 +3,8 @@ package dev.gamut.model.lock;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
+import dev.gamut.model.TableAlteration;
+import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.internal.SystemTables;
 import java.util.List;
@@ -33,6 +35,12 @@ public final class LocksTable {
   public static TableSpec spec() {
     return new TableSpec(
         NAME, StrategyKind.CONSENSUS, PartitionBy.HASH, 1, 0, List.of(), Quorums.NONE);
+  }
+
+  /// Returns whether an alteration creates this table if no lock has been requested yet.
+  public static boolean isCreatedBy(TableAlteration change) {
+    return change.options().containsKey(TableOptions.HOME.name())
+        || change.options().containsKey(TableOptions.READS.name());
   }
 
   public static boolean isIt(

@@ -220,6 +220,11 @@ public record NodeReport(NodeStatus status) {
     return optional(NodeStatus.tooFewFigure(partition));
   }
 
+  /// Returns whether this node leads a partition outside its home site by an operator's choice.
+  public boolean isChosenLeader(PartitionId partition) {
+    return optional(NodeStatus.chosenLeaderFigure(partition)) != null;
+  }
+
   /// Returns the periods in which former leaders may have acknowledged writes that are lost.
   public List<LossRange> possibleLosses() {
     return LossRange.of(status);

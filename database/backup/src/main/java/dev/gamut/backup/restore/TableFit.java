@@ -16,6 +16,7 @@ import dev.gamut.model.TableOption;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSettings;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.HomeSite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,12 @@ public final class TableFit {
   ///
   /// @param nodes those that take replicas
   public static TableSpec fit(TableSpec saved, List<Member> nodes) {
+    HomeSite home = HomeSite.of(saved, nodes);
+    return fitReplicas(
+        home.isSet() && home.nodes().isEmpty() ? saved.withHome("none") : saved, nodes);
+  }
+
+  private static TableSpec fitReplicas(TableSpec saved, List<Member> nodes) {
     Map<String, List<NodeId>> sites = Member.sites(nodes);
     boolean hasSites = sites.size() > 1 && !sites.containsKey("");
     StrategyKind strategy =

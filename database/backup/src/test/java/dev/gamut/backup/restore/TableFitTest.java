@@ -50,6 +50,15 @@ final class TableFitTest {
   }
 
   @Test
+  void aHomeSiteIsRetainedOnlyIfTheClusterHasIt() {
+    TableSpec plain = TableSpec.consensus("t").forNodes(3).withLeaseReads(true);
+    TableSpec saved = plain.withHome("eu");
+    assertEquals(saved, TableFit.fit(saved, nodes("eu", "us", "ap")));
+    assertEquals(plain, TableFit.fit(saved, nodes("a", "b", "c")));
+    assertEquals(List.of("home unset instead of eu"), TableFit.differences(saved, plain));
+  }
+
+  @Test
   void everyTableFitsEveryClusterAndKeepsOverlappingQuorums() {
     for (List<Member> nodes :
         List.of(

@@ -71,6 +71,9 @@ record CatalogChangeResult(@Nullable Catalog catalog, Result.@Nullable Refused r
           catalog.users().containsKey(user)
               ? applied(catalog.withoutUser(version, user))
               : UNCHANGED;
+      case CatalogChange.AlterTable(String table, TableAlteration altered)
+          when table.equals(LocksTable.NAME) && createsLocksTable(catalog, altered) ->
+          createLocksTable(catalog, version, altered);
       case CatalogChange.AlterTable(String table, TableAlteration altered) ->
           alter(
               catalog,
@@ -232,10 +235,25 @@ record CatalogChangeResult(@Nullable Catalog catalog, Result.@Nullable Refused r
     String fault =
         TableRestores.isReserved(catalog, spec.name())
             ? TableRestore.isBeingRestored(spec.name())
-            : PlacementRules.fault(catalog, spec);
+            : PlacementRules.faultOfNew(catalog, spec);
     return fault == null
         ? applied(TableFactory.add(catalog, version, spec))
         : refused(Result.Reason.BAD_REQUEST, fault);
+  }
+
+  /// Returns whether an alteration of the lock table has to create it, so that the first lock
+  /// already has a home site. Such options are never in the log of release 0.5.0.
+  private static boolean createsLocksTable(Catalog catalog, TableAlteration change) {
+    return catalog.table(LocksTable.NAME) == null && LocksTable.isCreatedBy(change);
+  }
+
+  private static CatalogChangeResult createLocksTable(
+      Catalog catalog, long version, TableAlteration change) {
+    try {
+      return create(catalog, version, change.of(LocksTable.spec().forMembers(catalog.members())));
+    } catch (IllegalArgumentException e) {
+      return refused(Result.Reason.BAD_REQUEST, String.valueOf(e.getMessage()));
+    }
   }
 
   private static CatalogChangeResult migrate(Catalog catalog, LogEntry entry, TableSpec wanted) {
@@ -370,7 +388,9 @@ record CatalogChangeResult(@Nullable Catalog catalog, Result.@Nullable Refused r
       return busy(catalog, table);
     }
     try {
-      return applied(catalog.with(version, change.apply(table), catalog.counters()));
+      Table altered = change.apply(table);
+      Catalog next = catalog.with(version, altered, catalog.counters());
+      return applied(TableFactory.updateIndexes(next, version, altered));
     } catch (IllegalArgumentException e) {
       return refused(Result.Reason.BAD_REQUEST, String.valueOf(e.getMessage()));
     }

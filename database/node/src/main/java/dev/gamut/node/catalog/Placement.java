@@ -9,6 +9,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Token;
+import dev.gamut.model.internal.HomeSite;
 import dev.gamut.model.internal.SiteFailureTolerance;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,21 +29,29 @@ import java.util.TreeMap;
 /// The preferred leader is in a site with the most replicas, so that its majority is as near as
 /// possible. [SiteFailureTolerance] takes precedence over the load bound. A multi-leader table has
 /// a full set of replicas in each site, so its share is computed over the site's nodes.
+///
+/// In a table with a [HomeSite], that site receives the preferred leader, and comes first among
+/// sites with equally many replicas. Both take precedence over the load bound.
 final class Placement {
   private static final double LOAD_MAX = 1.25;
 
   private final List<NodeId> nodes;
   private final int perSiteMax;
+  private final HomeSite home;
   private final SortedMap<String, List<NodeId>> sites;
   private final Map<NodeId, String> siteOf = new TreeMap<>();
   private final Map<NodeId, Integer> replicas = new TreeMap<>();
   private final Map<NodeId, Integer> leaders = new TreeMap<>();
+
+  /// How many of the new partitions each node of the home site is preferred to lead.
+  private final Map<NodeId, Integer> led = new TreeMap<>();
 
   /// Prepares to choose the nodes for the new partitions of the table `placing`.
   Placement(Catalog catalog, TableSpec placing) {
     List<Member> members = members(catalog, placing);
     nodes = members.stream().map(Member::id).sorted().toList();
     sites = Member.sites(members);
+    home = HomeSite.of(placing, members);
     int count = placing.replicaCount();
     perSiteMax =
         SiteFailureTolerance.isAchievable(catalog, count)
@@ -92,7 +101,7 @@ final class Placement {
       for (List<NodeId> site : sites.values()) {
         placed.addAll(leaderFirst(choose(partition, site, table.replicaCount()), site));
       }
-    } else if (sites.size() > 1 && !sites.containsKey("")) {
+    } else if (sites.size() > 1 && (!sites.containsKey("") || !home.nodes().isEmpty())) {
       placed.addAll(spread(partition, table.replicaCount()));
     } else {
       placed.addAll(leaderFirst(choose(partition, nodes, table.replicaCount()), nodes));
@@ -110,15 +119,30 @@ final class Placement {
     bySite.forEach(site -> order.addAll(ordered(partition, site)));
     List<NodeId> chosen = new ArrayList<>();
     Map<String, Integer> counts = new TreeMap<>();
+    Comparator<NodeId> bySiteCount =
+        Comparator.comparingInt(node -> counts.getOrDefault(siteOf(node), 0));
+    Comparator<NodeId> byLoad =
+        Comparator.comparingInt(node -> Math.max(bound - 1, replicaCountOf(node)));
     Comparator<NodeId> first =
-        Comparator.comparing((NodeId node) -> counts.getOrDefault(siteOf(node), 0) >= perSiteMax)
-            .thenComparingInt(node -> Math.max(bound - 1, replicaCountOf(node)))
-            .thenComparingInt(node -> counts.getOrDefault(siteOf(node), 0));
+        home.nodes().isEmpty()
+            ? Comparator.comparing(
+                    (NodeId node) -> counts.getOrDefault(siteOf(node), 0) >= perSiteMax)
+                .thenComparing(byLoad)
+                .thenComparing(bySiteCount)
+            : bySiteCount
+                .thenComparing(node -> !home.contains(node))
+                .thenComparingInt(node -> home.contains(node) ? led.getOrDefault(node, 0) : 0)
+                .thenComparing(byLoad);
     while (chosen.size() < replicaCount) {
       NodeId next = Collections.min(order, first);
       order.remove(next);
       chosen.add(next);
       counts.merge(siteOf(next), 1, Integer::sum);
+    }
+    if (!home.nodes().isEmpty()) {
+      led.merge(chosen.getFirst(), 1, Integer::sum);
+      count(chosen);
+      return chosen;
     }
     Integer highestCount = Collections.max(counts.values());
     return leaderFirst(

@@ -9,6 +9,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
+import dev.gamut.model.internal.HomeSite;
 import dev.gamut.model.internal.SiteFailureTolerance;
 import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.CatalogChange;
@@ -32,8 +33,11 @@ import org.jspecify.annotations.Nullable;
 ///     resize   add or remove one replica of each partition that has too few or too many
 ///     leave    move replicas off draining and lost nodes, spreading them over the sites
 ///     spread   move replicas out of a site whose failure would leave no majority
+///     home     move a replica to the table's home site, if the partition has none there
 ///     join     move one replica at a time from the node that has the most to a joining node, while
 ///              their counts differ by two or more: about its share moves, and nothing moves twice
+///
+/// Among equally even spreads, every step prefers one with a replica in the [HomeSite].
 ///
 /// The plan is a function of the catalog and of which nodes are unresponsive ([Silence]), so a new
 /// catalog leader resumes where its predecessor stopped. A node receives at most one leaderless and
@@ -56,6 +60,7 @@ public final class Rebalancing {
   private final Set<Receiver> receiving = new HashSet<>();
 
   private final Set<PartitionId> moving = new HashSet<>();
+  private final Map<TableId, HomeSite> homes = new HashMap<>();
 
   /// A node as the destination of one kind of replica, leaderless or Raft. A node receives one
   /// replica of each kind at a time. The kinds are separate because the move of a leaderless
@@ -71,7 +76,7 @@ public final class Rebalancing {
   ///   partition that relied on one would tolerate one failure fewer
   /// @param away the nodes that have been unresponsive for so long that moves to them are canceled
   /// @param pinned the partitions that an operator is moving. Their replicas are not moved to even
-  ///   out the sites
+  ///   out the sites, or to the home site
   public record Silence(Set<NodeId> silent, Set<NodeId> away, Set<PartitionId> pinned) {
     /// The liveness information for a cluster in which all nodes are running.
     public static final Silence NONE = new Silence(Set.of(), Set.of());
@@ -84,6 +89,9 @@ public final class Rebalancing {
   private Rebalancing(Catalog catalog, Silence silence) {
     this.catalog = catalog;
     this.silence = silence;
+    for (Table table : catalog.tables().values()) {
+      homes.put(table.id(), HomeSite.of(table.spec(), catalog.members()));
+    }
     for (NodeId node : silence.silent()) {
       receiving.add(new Receiver(node, true));
       receiving.add(new Receiver(node, false));
@@ -102,7 +110,9 @@ public final class Rebalancing {
             && catalog.tables().values().stream().allMatch(Rebalancing::hasTargetReplicaCount)
             && silence.silent().isEmpty()
             && silence.away().isEmpty()
-            && CrowdedPartition.find(catalog, silence).isEmpty();
+            && CrowdedPartition.find(catalog, silence).isEmpty()
+            && catalog.tables().values().stream()
+                .allMatch(table -> withoutHomeReplica(catalog, table).isEmpty());
     return isSettled ? List.of() : new Rebalancing(catalog, silence).find();
   }
 
@@ -140,6 +150,9 @@ public final class Rebalancing {
     }
     changes.addAll(UnstartedReplicas.plan(catalog, silence.silent()));
     CrowdedPartition.find(catalog, silence).forEach(this::spread);
+    for (Table table : catalog.tables().values()) {
+      withoutHomeReplica(catalog, table).forEach(partition -> moveHome(table, partition));
+    }
     for (Member member : catalog.members()) {
       if (member.state() == Member.State.JOINING && !silence.silent().contains(member.id())) {
         join(member);
@@ -406,8 +419,9 @@ public final class Rebalancing {
         && (!table.spec().strategy().isOfSites() || to.site().equals(from.site()));
   }
 
-  /// Returns how unevenly the replicas would be spread over the sites, as the sum of the squares of
-  /// the counts per site.
+  /// Returns how unevenly the replicas would be spread over the sites: twice the sum of the squares
+  /// of the counts per site, plus one if none would be in the table's home site. The home site thus
+  /// only breaks ties, which is enough, because a site without a replica is always a best choice.
   ///
   /// @param from the node that would lose its replica, or null
   /// @param to the node that would receive one, or null
@@ -422,7 +436,9 @@ public final class Rebalancing {
     if (to != null) {
       counts.merge(to.site(), 1, Integer::sum);
     }
-    return counts.values().stream().mapToInt(count -> count * count).sum();
+    HomeSite home = homes.getOrDefault(partition.table(), HomeSite.NONE);
+    return 2 * counts.values().stream().mapToInt(count -> count * count).sum()
+        + (home.isSet() && !counts.containsKey(home.name()) ? 1 : 0);
   }
 
   private void move(Table table, PartitionDescriptor partition, Member from, NodeId to) {
@@ -452,6 +468,43 @@ public final class Rebalancing {
     if (to != null
         && crowding(partition, from, catalog.member(to)) < crowding(partition, from, from)) {
       move(crowded.table(), partition, from, to);
+    }
+  }
+
+  // Home sites: gives each partition a replica where its leader should be.
+
+  private static List<PartitionDescriptor> withoutHomeReplica(Catalog catalog, Table table) {
+    HomeSite home = HomeSite.of(table.spec(), catalog.members());
+    return home.nodes().isEmpty() || TableState.of(table).isReplaced()
+        ? List.of()
+        : table.partitions().stream()
+            .filter(partition -> partition.replicas().stream().noneMatch(home::contains))
+            .toList();
+  }
+
+  /// Moves a running replica from the site that has the most to the home site. That site has none,
+  /// so the partition tolerates at least the same site failures as before.
+  private void moveHome(Table table, PartitionDescriptor partition) {
+    List<Member> running =
+        catalog.members().stream()
+            .filter(each -> partition.replicas().contains(each.id()))
+            .filter(each -> !isLost(each) && !silence.silent().contains(each.id()))
+            .toList();
+    if (moving.contains(partition.id())
+        || silence.pinned().contains(partition.id())
+        || missing(table, partition) != 0
+        || 2 * running.size() <= partition.replicas().size()) {
+      return;
+    }
+    Member from =
+        Collections.min(
+            running,
+            Comparator.comparingInt((Member each) -> crowding(partition, each, null))
+                .thenComparingInt(each -> -replicas(each.id())));
+    HomeSite home = homes.getOrDefault(table.id(), HomeSite.NONE);
+    NodeId to = best(partition, each -> home.contains(each.id()), _ -> 0);
+    if (to != null) {
+      move(table, partition, from, to);
     }
   }
 

@@ -4,12 +4,15 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.PlacementRules;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
+import dev.gamut.model.TableOption;
+import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.internal.PlannedSplit;
 import java.util.ArrayList;
@@ -25,8 +28,11 @@ final class TableFactory {
     Catalog.Counters counters = catalog.counters();
     Catalog.Counters next = counters.withTable(counters.table() + 1);
     TableId id = new TableId(counters.table());
+    Table indexed =
+        GlobalIndex.isTable(spec) ? catalog.table(GlobalIndex.ownerOf(spec.name())) : null;
+    TableSpec wanted = indexed == null ? spec : ofIndex(spec, indexed.spec());
     return place(
-        catalog.withCounters(next), version, id, PlannedSplit.initial(catalog, spec), null);
+        catalog.withCounters(next), version, id, PlannedSplit.initial(catalog, wanted), null);
   }
 
   /// Gives one initial partition to each range-partitioned table that release 0.5.0 created without
@@ -41,6 +47,28 @@ final class TableFactory {
       }
     }
     return next;
+  }
+
+  /// Passes a table's home site and read mode on to the tables of its global indexes.
+  static Catalog updateIndexes(Catalog catalog, long version, Table table) {
+    Catalog next = catalog;
+    for (Table rows : catalog.indexTables(table)) {
+      TableSpec spec = ofIndex(rows.spec(), table.spec());
+      if (!spec.equals(rows.spec())) {
+        next = next.with(version, rows.with(spec), next.counters());
+      }
+    }
+    return next;
+  }
+
+  /// Returns the table of a global index with the home site and read mode of the indexed table.
+  static TableSpec ofIndex(TableSpec rows, TableSpec indexed) {
+    TableSpec spec = rows;
+    for (TableOption<String> option : List.of(TableOptions.HOME, TableOptions.READS)) {
+      String value = option.of(indexed);
+      spec = option.set(spec, value == null ? option.usual() : value);
+    }
+    return spec;
   }
 
   /// Gives a table the partitions that a specification describes.

@@ -1,7 +1,5 @@
 package dev.gamut.node.catalog;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
@@ -28,7 +26,8 @@ final class TableHistoryRecorder {
       return after.clusterVersion().isAtLeast(ClusterVersion.V0_6) ? upgraded(after) : after;
     }
     if (change instanceof CatalogChange.AlterTable(String name, _)) {
-      return altered(after, requireNonNull(before.table(name)), millis);
+      Table table = before.table(name); // An alteration can create the lock table.
+      return table == null ? after : altered(after, table, millis);
     }
 
     if (!change.removesName()) {

@@ -85,7 +85,7 @@ final class TableRestores {
     String fault =
         wanted.name().contains(".") || GlobalIndex.isTable(wanted)
             ? "'" + wanted.name() + "' is an internal table, which cannot be restored"
-            : PlacementRules.fault(catalog, wanted);
+            : PlacementRules.faultOfNew(catalog, wanted);
     if (fault != null) {
       return CatalogChangeResult.refused(Reason.BAD_REQUEST, fault);
     }

@@ -1,8 +1,10 @@
 package dev.gamut.node.peer;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.model.Member;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -16,6 +18,17 @@ public final class PeerReachability {
 
   private final Map<NodeId, Boolean> alive = new HashMap<>();
   private final Set<NodeId> admitted = new HashSet<>();
+
+  private List<Member> members = List.of();
+
+  public void setMembers(List<Member> members) {
+    this.members = members;
+  }
+
+  /// Returns the members of the cluster with their sites, as the catalog lists them.
+  public List<Member> members() {
+    return members;
+  }
 
   public void set(NodeId peer, boolean isAlive) {
     alive.put(peer, isAlive);

@@ -465,7 +465,8 @@ public final class RequestAuthorizer {
   /// consumer are created on first use, so the write privilege suffices for them.
   private static Right rightToCreate(TableSpec spec) {
     boolean isCreatedOnFirstUse =
-        spec.name().equals(LocksTable.NAME) || FollowedTables.isOfConsumers(spec);
+        (spec.name().equals(LocksTable.NAME) && !spec.hasSettings())
+            || FollowedTables.isOfConsumers(spec);
     return isCreatedOnFirstUse ? Right.WRITE : Right.ADMINISTER;
   }
 

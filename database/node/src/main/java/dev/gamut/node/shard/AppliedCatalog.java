@@ -95,7 +95,11 @@ public final class AppliedCatalog implements Supplier<Catalog> {
     access = granted;
     listener.accept(granted);
     catalogListener.accept(next);
-    shards.forEach(shard -> shard.applyCatalog(next, specs, partitionTables, granted));
+    shards.forEach(
+        shard -> {
+          shard.reachability().setMembers(next.members());
+          shard.applyCatalog(next, specs, partitionTables, granted);
+        });
   }
 
   /// Returns the table of each partition, indexed by partition id. Ids are assigned consecutively.

@@ -12,6 +12,7 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.HomeSite;
 import dev.gamut.node.admission.Backpressure;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.statemachine.LocalIndexes;
@@ -378,6 +379,12 @@ public final class PartitionHost implements ReplicaHost {
   @Override
   public long trackingMillis(TableId table) {
     return shard.trackingMillis(table);
+  }
+
+  @Override
+  public HomeSite homeSite() {
+    TableSpec table = shard.specOf(descriptor.table());
+    return table == null ? HomeSite.NONE : HomeSite.of(table, shard.reachability().members());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.gamut.cli.local;
 
+import dev.gamut.admin.AwayLeaders;
 import dev.gamut.admin.BackupScheduleView;
 import dev.gamut.admin.ClusterHealth;
 import dev.gamut.admin.ClusterHealth.Cut;
@@ -402,6 +403,7 @@ public final class StatusCommand implements Callable<Integer> {
       if (catalog != null && catalog.isInPlace(table)) {
         ReplacedTableView.of(catalog, table).forEach(each -> lines.add(each.toText()));
       }
+      AwayLeaders.of(table, facts).forEach(away -> lines.add("  " + away.toText()));
       lines.addAll(facts.consumers().toLines(table.name()));
       lines.addAll(SiteLag.toLines(SiteLag.of(table, facts), all));
       for (PartitionView partition : PartitionView.of(table, known)) {
@@ -475,6 +477,7 @@ public final class StatusCommand implements Callable<Integer> {
           one.put("becomes", migration.toMap());
         }
         ReplacedTableView.put(catalog, table, one);
+        AwayLeaders.put(table, facts, one);
         List<SiteLag> sites = SiteLag.of(table, facts);
         if (!sites.isEmpty()) {
           one.put("sites", sites.stream().map(SiteLag::toMap).toList());

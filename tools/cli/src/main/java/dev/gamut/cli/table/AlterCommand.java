@@ -20,6 +20,7 @@ import dev.gamut.model.CopyRules;
 import dev.gamut.model.Cutover;
 import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.PlacementRules;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableCopy;
@@ -27,6 +28,7 @@ import dev.gamut.model.TableOption;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.internal.GuaranteedCopies;
 import dev.gamut.model.internal.TableState;
+import dev.gamut.model.lock.LocksTable;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -85,6 +87,8 @@ import picocli.CommandLine.Spec;
       "  gamut table alter logins --ttl 12h",
       "  gamut table alter carts --read-quorum 2 --write-quorum 2",
       "  gamut table alter stock --replicas 5",
+      "  gamut table alter stock --home eu",
+      "  gamut table alter gamut.locks --home eu  # all locks and elections",
       "  gamut table alter stock --strategy single-leader --partitions 32",
       "  gamut table alter events --partition-by range --partitions 16",
       "  gamut table alter carts --strategy consensus --siblings latest",
@@ -251,6 +255,16 @@ final class AlterCommand extends DataCommand.OfTable {
   /// Fails as the catalog would fail the alteration.
   private void validate(TcpClient client, Catalog catalog, TableAlteration change)
       throws InterruptedException {
+    if (tableName.equals(LocksTable.NAME)
+        && catalog.table(tableName) == null
+        && LocksTable.isCreatedBy(change)) {
+      TableSpec locks = usable(() -> change.of(LocksTable.spec().forMembers(catalog.members())));
+      String fault = PlacementRules.faultOfNew(catalog, locks);
+      if (fault != null) {
+        throw CommandException.usage(fault, "");
+      }
+      return;
+    }
     Table table = Tables.find(client, tableName, connection.timeoutNanos());
     if (TableState.of(table).isMigrating()) {
       throw CommandException.usage(CopyRules.isBeingCopied(tableName), "");

@@ -18,6 +18,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
+import dev.gamut.model.internal.HomeSite;
 import dev.gamut.model.internal.TableHistory;
 import dev.gamut.model.internal.TableState;
 import dev.gamut.rpc.RequestChannel;
@@ -157,6 +158,7 @@ public final class CatalogView {
       Table table, List<RequestChannel> members, @Nullable CatalogView older) {
     TableView before = older == null ? null : older.table(table.name());
     List<PartitionRoute> routes = new ArrayList<>(table.partitions().size());
+    HomeSite home = HomeSite.of(table.spec(), catalog.members());
     for (PartitionDescriptor partition : table.partitions()) {
       PartitionRoute route =
           new PartitionRoute(
@@ -164,6 +166,9 @@ public final class CatalogView {
               reachable(partition.participants()),
               members,
               new PartitionRoute.Nearness(near, table.spec().strategy().isOfSites()));
+      route.expectLeaderAmong(
+          home.preferredLeaders(partition).stream().map(nodes::get).toList(),
+          home.name().equals(site));
       if (before != null && before.table().isCut()) {
         route.learnFrom(before.locate(partition.from()));
       }

@@ -24,6 +24,9 @@ public final class PartitionRoute {
   private static final Limit RETURN_NANOS =
       new Limit("client.route-return-nanos", 10_000_000_000L, 2_000_000_000, 5_000_000_000L);
 
+  /// How often a client in the home site asks a local replica whether leadership has returned.
+  private static final long HOME_PROBE_NANOS = 1_000_000_000L;
+
   /// Replicas whose latencies differ by less than this count as equally near.
   private static final long EQUAL_NANOS = 500_000;
 
@@ -57,6 +60,11 @@ public final class PartitionRoute {
   private final List<RequestChannel> members;
 
   private RequestChannel preferred;
+
+  /// The replicas in the table's home site, if that is the client's site too; otherwise empty.
+  private List<RequestChannel> localHome = List.of();
+
+  private long homeProbeNanos = Long.MIN_VALUE;
 
   /// The node that a response most recently reported as the leader; null if none has.
   private @Nullable RequestChannel leader;
@@ -164,6 +172,31 @@ public final class PartitionRoute {
 
   boolean isSameAs(@Nullable PartitionRoute other) {
     return other != null && partition().equals(other.partition()) && epoch() == other.epoch();
+  }
+
+  /// Presumes that the leader is in the table's home site.
+  ///
+  /// @param home the replicas in that site, in the order in which they should lead
+  /// @param isLocal whether the client is in that site
+  void expectLeaderAmong(List<RequestChannel> home, boolean isLocal) {
+    preferred = home.isEmpty() ? preferred : home.getFirst();
+    localHome = isLocal ? home : List.of();
+  }
+
+  /// Redirects requests to a replica in the client's own home site from time to time, while the
+  /// presumed leader is elsewhere. That replica either leads again or names the leader, whereas the
+  /// same information from a former leader would cost a round trip between sites.
+  private void probeHome(long nowNanos) {
+    if (nowNanos < homeProbeNanos || localHome.contains(preferred)) {
+      return;
+    }
+    for (RequestChannel replica : localHome) {
+      if (replica.isOpen() && replica.isHealthy(nowNanos)) {
+        homeProbeNanos = nowNanos + HOME_PROBE_NANOS;
+        preferred = replica;
+        return;
+      }
+    }
   }
 
   /// Copies the preferred replica from the same partition's route in an older catalog, so that a
@@ -277,6 +310,9 @@ public final class PartitionRoute {
       if (open != null) {
         return open;
       }
+    }
+    if (!localHome.isEmpty() && pending.latest == null) {
+      probeHome(nowNanos);
     }
     RequestChannel nearest = pending.isForNearest() ? nearest(nowNanos) : null;
     if (nearest != null) {

@@ -162,7 +162,7 @@ public final class ConsensusReplica extends ProtocolEventProcessor<RaftEvent> im
   /// need not wait for an election timeout. If the group has a leader, the pre-vote fails.
   void start() {
     members.reconcile(raft);
-    if (host.self().equals(descriptor.replicas().getFirst())) {
+    if (rebalancing.isFirstChoice()) {
       for (long delay : CAMPAIGN_DELAYS_NANOS) {
         host.loop().schedule(host.monotonicNanos() + delay, this::campaignIfNoLeader);
       }
@@ -327,11 +327,13 @@ public final class ConsensusReplica extends ProtocolEventProcessor<RaftEvent> im
   public void peerExited(NodeId peer) {
     appends.flush();
     step(new RaftEvent.PeerEnded(peer));
+    rebalancing.peerFailed(peer, raft, this::step);
   }
 
   @Override
   public void peerUnresponsive(NodeId peer) {
     step(new RaftEvent.PeerSilent(peer));
+    rebalancing.peerFailed(peer, raft, this::step);
   }
 
   @Override
@@ -507,6 +509,7 @@ public final class ConsensusReplica extends ProtocolEventProcessor<RaftEvent> im
     status.addFigures(figures, descriptor.replicas().contains(host.self()), host.monotonicNanos());
     if (leadingTerm() != 0) {
       items.addFigures(figures);
+      rebalancing.addFigures(figures);
     }
     if (transactions != null) {
       transactions.addFigures(figures);

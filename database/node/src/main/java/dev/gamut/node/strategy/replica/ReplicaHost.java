@@ -11,6 +11,7 @@ import dev.gamut.io.Loop;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.HomeSite;
 import dev.gamut.node.admission.Backpressure;
 import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.storage.Store;
@@ -194,6 +195,11 @@ public interface ReplicaHost {
   /// Returns how long backups need the changes of a table to be tracked; 0 for not at all.
   default long trackingMillis(TableId table) {
     return 0;
+  }
+
+  /// Returns the home site of the partition's table, which can change at any time.
+  default HomeSite homeSite() {
+    return HomeSite.NONE;
   }
 
   /// Returns the catalog as this node has applied it. Intended for the catalog's replica, whose

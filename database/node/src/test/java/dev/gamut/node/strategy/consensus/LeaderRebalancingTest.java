@@ -23,7 +23,10 @@ import dev.gamut.replication.raft.message.RaftMessage;
 import dev.gamut.storage.MemoryStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class LeaderRebalancingTest {
   private static final NodeId PREFERRED = new NodeId(1);
@@ -32,6 +35,7 @@ final class LeaderRebalancingTest {
   private static final List<NodeId> REPLICAS = List.of(PREFERRED, SELF, REBUILT);
   private static final Now NOW = new Now(0, 0);
 
+  private long roundTripNanos;
   private final Raft raft =
       new Raft(
           new RaftInitialState(
@@ -81,6 +85,26 @@ final class LeaderRebalancingTest {
     assertEquals(List.of(new RaftEvent.TransferLeadership(REBUILT)), events);
   }
 
+  /// At 4,000 writes per second and 400 ms, a follower that keeps up trails by 1,600 entries.
+  @ParameterizedTest
+  @CsvSource({"1600, true", "3000, false"})
+  void aDistantFollowerMayTrailByTheEntriesOfOneRoundTrip(int lag, boolean isTransferred) {
+    winElection(REBUILT);
+    roundTripNanos = 400_000_000L;
+    LeaderRebalancing rebalancing = rebalancing(REPLICAS);
+    List<RaftEvent> events = new ArrayList<>();
+    rebalancing.runMaintenance(raft, -1_000_000_000L, events::add);
+    receive(PREFERRED, new RaftMessage.AppendEntriesAccepted(1, 1, 0));
+    step(
+        new RaftEvent.Propose(
+            LongStream.rangeClosed(1, 4_000)
+                .mapToObj(id -> new RaftEvent.Proposal(id, Bytes.utf8("w")))
+                .toList()));
+    receive(PREFERRED, new RaftMessage.AppendEntriesAccepted(1, raft.lastIndex() - lag, 0));
+    rebalancing.runMaintenance(raft, 0, events::add);
+    assertEquals(isTransferred, events.contains(new RaftEvent.TransferLeadership(PREFERRED)));
+  }
+
   private void winElection(NodeId voter) {
     step(new RaftEvent.Campaign());
     receive(voter, new RaftMessage.PreVoteResponse(1, true));
@@ -94,10 +118,11 @@ final class LeaderRebalancingTest {
     return events;
   }
 
-  private static LeaderRebalancing rebalancing(List<NodeId> replicas, NodeId... stopping) {
+  private LeaderRebalancing rebalancing(List<NodeId> replicas, NodeId... stopping) {
     StepLoop loop = new StepLoop();
     MemoryStore store = new MemoryStore(loop, MemoryStore.Options.of(MemoryStore.Flushing.AT_ONCE));
     LoneReplicaHost host = new LoneReplicaHost(SELF, loop, store);
+    host.roundTripNanos = roundTripNanos;
     PartitionDescriptor descriptor =
         new PartitionDescriptor(
             new PartitionId(1), new TableId(1), 1, 1, Bytes.EMPTY, null, replicas);
