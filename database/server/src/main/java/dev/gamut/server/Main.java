@@ -9,6 +9,7 @@ import dev.gamut.iosystem.disk.DurableFile;
 import dev.gamut.iosystem.network.JvmDnsCache;
 import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.node.NodeRemovedException;
+import dev.gamut.server.config.MemoryPlan;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeOptions;
 import dev.gamut.server.log.NodeLog;
@@ -101,6 +102,7 @@ public final class Main {
       LOG_FILE.set(
           NodeLog.open(context, config.log(), config.process().logFormat(), config.tls() != null));
     }
+    logSkippedAotCache(MemoryPlan.of(config));
     skipArmeriaProbes(config);
     Thread.ofPlatform().daemon().name("prepare").start(HttpGateway::prepare);
     SiteLinkEmulation links =
@@ -122,6 +124,21 @@ public final class Main {
                 },
                 "shutdown"));
     runner.start();
+  }
+
+  private static void logSkippedAotCache(MemoryPlan memory) {
+    Long bytes = Long.getLong(MemoryPlan.SKIPPED_AOT_CACHE_PROPERTY);
+    if (bytes != null) {
+      LOG.info(
+          LogLine.of(
+              "aot-cache-skipped",
+              "bytes",
+              bytes,
+              "bytesMax",
+              memory.aotCacheBytesMax(),
+              "reason",
+              "the class cache does not fit the memory limit, so the node starts more slowly"));
+    }
   }
 
   /// By default, Armeria reads the version of every Netty jar, and loads and tests OpenSSL even if

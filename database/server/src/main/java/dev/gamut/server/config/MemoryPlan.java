@@ -14,6 +14,10 @@ package dev.gamut.server.config;
 /// @param loops event loops, each with a RocksDB of its own
 /// @param totalBytes the configured limit, or the minimum for that many loops if it is larger
 public record MemoryPlan(int loops, long totalBytes) {
+  /// The system property with the size in bytes of an AOT cache that exceeds [#aotCacheBytesMax()],
+  /// and that the node was therefore started without.
+  public static final String SKIPPED_AOT_CACHE_PROPERTY = "gamut.skippedAotCacheBytes";
+
   private static final long MEBIBYTE = 1 << 20;
 
   /// The smallest limit that a node with one loop can keep.
@@ -30,8 +34,8 @@ public record MemoryPlan(int loops, long totalBytes) {
   /// Metaspace and symbols of a JVM that loads its classes from the jar files.
   private static final long CLASSES_BYTES_MIN = 72 * MEBIBYTE;
 
-  /// The same with the AOT cache, nearly all of which becomes resident.
-  private static final long CLASSES_BYTES_MAX = 128 * MEBIBYTE;
+  /// The same with the AOT cache, which has about 118 MiB and becomes almost fully resident.
+  private static final long CLASSES_BYTES_MAX = 134 * MEBIBYTE;
 
   /// Metaspace for the classes that the AOT cache lacks.
   private static final long UNCACHED_CLASSES_BYTES = 8 * MEBIBYTE;

@@ -255,7 +255,8 @@ public final class LocalCluster {
     }
     configure(node, LocalTls.of(node, nodes));
     List<String> command =
-        jvm.command(node.config(), MemoryPlan.of(file.memoryMebibytes(), file.loops()));
+        jvm.inLocalCluster(file, Runtime.getRuntime().availableProcessors())
+            .command(node.config(), MemoryPlan.of(file.memoryMebibytes(), file.loops()));
     if (!file.sites().isEmpty()) {
       command.addAll(List.of("--links", folder.toString()));
     }

@@ -124,20 +124,16 @@ public final class ServeCommand implements Callable<Integer> {
   ///
   /// @param prefix what runs the JVM such that it outlives this terminal; may be empty
   /// @param mainClass of the node; takes `--config FILE`
-  /// @param isBrief whether it lives for minutes only, in which it would not earn back what the
-  ///   optimizing compiler takes
-  record NodeJvm(List<String> prefix, String mainClass, boolean isBrief) {
+  /// @param compiler the mode that applies unless the environment selects another
+  record NodeJvm(List<String> prefix, String mainClass, CompilerMode compiler) {
     static final String NODE = "dev.gamut.server.Main";
 
-    /// With the profiles in an AOT cache, the JVM compiles a method the first time it reports its
-    /// counters: by default with C1 after 128 calls and with C2 after 2,048. Startup code reaches
-    /// both, and compiling it takes half of the CPU time of a start. These options raise the counts
-    /// to 1,024 and 16,384, which code that serves requests still reaches within seconds.
+    /// With the profiles in an AOT cache, the JVM compiles a method with C2 the first time that its
+    /// C1 code reports its counters, by default after 2,048 calls. These options raise that to
+    /// 16,384, which halves the work of C2 in the first seconds. They are for nodes that compete
+    /// for cores. Delaying C1 as well would slow the first requests by a fifth.
     private static final List<String> COMPILATION_THRESHOLDS =
-        List.of(
-            "-XX:Tier0InvokeNotifyFreqLog=10",
-            "-XX:Tier2InvokeNotifyFreqLog=14",
-            "-XX:Tier2BackedgeNotifyFreqLog=17");
+        List.of("-XX:Tier2InvokeNotifyFreqLog=14", "-XX:Tier2BackedgeNotifyFreqLog=17");
 
     /// The largest node whose free `malloc` memory is returned to the kernel periodically. A trim
     /// blocks allocation while it visits every free block, so its cost grows with the block cache.
@@ -148,11 +144,19 @@ public final class ServeCommand implements Callable<Integer> {
     }
 
     NodeJvm(List<String> prefix, String mainClass) {
-      this(prefix, mainClass, false);
+      this(prefix, mainClass, CompilerMode.FULL);
     }
 
+    /// Returns these settings for nodes that exit before they gain from the optimizing compiler.
     NodeJvm brief() {
-      return new NodeJvm(prefix, mainClass, true);
+      return new NodeJvm(prefix, mainClass, CompilerMode.C1);
+    }
+
+    /// Returns these settings for a node that shares the host with the rest of its cluster.
+    NodeJvm inLocalCluster(ClusterFile cluster, int hostCores) {
+      CompilerMode shared =
+          CompilerMode.forLocalNodes(cluster.members().size(), cluster.loops(), hostCores);
+      return compiler == CompilerMode.FULL ? new NodeJvm(prefix, mainClass, shared) : this;
     }
 
     static NodeJvm ofThisProcess() {
@@ -185,9 +189,8 @@ public final class ServeCommand implements Callable<Integer> {
       command.add("-Xms" + (memory.heapBytes() >> 20) + "m");
       command.add("-Xmx" + (memory.heapBytes() >> 20) + "m");
       command.add("-XX:MaxDirectMemorySize=" + memory.bufferBytes());
-      if (isBrief) {
-        command.add("-XX:TieredStopAtLevel=1");
-      }
+      CompilerMode mode = compiler.unlessSetIn(System.getenv());
+      command.addAll(mode.options());
       command.add("-XX:+UseParallelGC");
       command.add("-XX:ParallelGCThreads=" + memory.collectorThreads(hostCores));
       command.add("-XX:ActiveProcessorCount=" + memory.cores(hostCores));
@@ -203,7 +206,10 @@ public final class ServeCommand implements Callable<Integer> {
       command.add("-D" + LogSetup.PROPERTY + "=" + LogSetup.NODE);
       String build = System.getProperty("gamut.build");
       if (build != null) {
-        command.addAll(ofBuild(Path.of(build), memory));
+        command.add("@" + Path.of(build, "lib", "jvm.options"));
+        command.add("-Djava.library.path=" + Path.of(build, "native"));
+        Path cache = Path.of(System.getProperty("gamut.classes", ""), "node.aot");
+        command.addAll(cacheOptions(cache, mode, memory));
       } else {
         command.add("--enable-native-access=ALL-UNNAMED");
         command.add("--sun-misc-unsafe-memory-access=allow");
@@ -234,16 +240,20 @@ public final class ServeCommand implements Callable<Integer> {
       return name + "=" + environment.getOrDefault(name, value);
     }
 
-    /// What the launcher gives its own JVMs. Its cache of classes may be made only later. A brief
-    /// node always has memory for the cache, because it does not run the optimizing compiler.
-    private List<String> ofBuild(Path build, MemoryPlan memory) throws IOException {
-      List<String> options = new ArrayList<>();
-      options.add("@" + build.resolve("lib").resolve("jvm.options"));
-      options.add("-Djava.library.path=" + build.resolve("native"));
-      Path classes = Path.of(System.getProperty("gamut.classes", ""), "node.aot");
-      if (Files.isReadable(classes)
-          && (isBrief || Files.size(classes) <= memory.aotCacheBytesMax())) {
-        options.add("-XX:AOTCache=" + classes);
+    /// Returns the options for the launcher's AOT cache, which may not exist yet. A node without
+    /// the optimizing compiler always has memory for it. Another node logs a cache that is too
+    /// large.
+    static List<String> cacheOptions(Path cache, CompilerMode mode, MemoryPlan memory)
+        throws IOException {
+      if (!Files.isReadable(cache)) {
+        return List.of();
+      }
+      long bytes = Files.size(cache);
+      if (mode != CompilerMode.C1 && bytes > memory.aotCacheBytesMax()) {
+        return List.of("-D" + MemoryPlan.SKIPPED_AOT_CACHE_PROPERTY + "=" + bytes);
+      }
+      List<String> options = new ArrayList<>(List.of("-XX:AOTCache=" + cache));
+      if (mode == CompilerMode.LIMITED) {
         options.addAll(COMPILATION_THRESHOLDS);
       }
       return options;

@@ -2,16 +2,20 @@ package dev.gamut.cli.local;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.cli.CommandException;
 import dev.gamut.cli.local.ServeCommand.NodeJvm;
 import dev.gamut.server.config.MemoryPlan;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class NodeJvmTest {
   private static final String REFUSED = "-XX:-UseCompactObjectHeaders";
@@ -56,6 +60,47 @@ class NodeJvmTest {
         "Linux".equals(System.getProperty("os.name")),
         jvm.command(Path.of("node.json"), MemoryPlan.of(1024, 1)).contains(trim));
     assertFalse(jvm.command(Path.of("node.json"), MemoryPlan.of(1025, 1)).contains(trim));
+  }
+
+  @Test
+  void inliningIsLimitedOnlyWhereNodesCompeteForCores() throws IOException {
+    NodeJvm jvm = new NodeJvm(List.of(), NodeJvm.NODE);
+    ClusterFile three = ClusterFile.fresh(ClusterFile.membersFrom(7400, 3), 1, 768);
+
+    assertEquals(CompilerMode.FULL, jvm.compiler());
+    assertEquals(CompilerMode.FULL, jvm.inLocalCluster(three, 8).compiler());
+    assertEquals(CompilerMode.C1, jvm.brief().inLocalCluster(three, 2).compiler());
+    List<String> command =
+        jvm.inLocalCluster(three, 2).command(Path.of("node.json"), MemoryPlan.of(768, 1));
+    assertTrue(command.contains("-XX:FreqInlineSize=80"), command::toString);
+  }
+
+  @Test
+  void theEnvironmentOverridesTheCompilerMode() {
+    CompilerMode mode = CompilerMode.LIMITED;
+
+    assertEquals(mode, mode.unlessSetIn(Map.of("GAMUT_COMPILER", "")));
+    assertEquals(CompilerMode.C1, mode.unlessSetIn(Map.of("GAMUT_COMPILER", "C1")));
+    assertEquals(CompilerMode.FULL, mode.unlessSetIn(Map.of("GAMUT_COMPILER", "full")));
+    assertThrows(CommandException.class, () -> mode.unlessSetIn(Map.of("GAMUT_COMPILER", "c2")));
+  }
+
+  @Test
+  void aCacheThatDoesNotFitIsReportedToTheNode(@TempDir Path directory) throws IOException {
+    Path cache = directory.resolve("node.aot");
+    MemoryPlan small = MemoryPlan.of(400, 1);
+    long bytes = small.aotCacheBytesMax() + 1;
+    assertEquals(List.of(), NodeJvm.cacheOptions(cache, CompilerMode.FULL, small));
+    try (RandomAccessFile file = new RandomAccessFile(cache.toFile(), "rw")) {
+      file.setLength(bytes);
+    }
+
+    assertEquals(
+        List.of("-Dgamut.skippedAotCacheBytes=" + bytes),
+        NodeJvm.cacheOptions(cache, CompilerMode.FULL, small));
+    List<String> used = List.of("-XX:AOTCache=" + cache);
+    assertEquals(used, NodeJvm.cacheOptions(cache, CompilerMode.C1, small));
+    assertEquals(used, NodeJvm.cacheOptions(cache, CompilerMode.FULL, MemoryPlan.of(768, 1)));
   }
 
   @Test
