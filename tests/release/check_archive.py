@@ -15,6 +15,7 @@ from pathlib import Path
 
 BYTES_MAX = 90_000_000
 ROOT = Path(__file__).resolve().parents[2]
+CLASS_PATH_JARS = ("lib/gamut.jar", "lib/data-commands.jar")
 REQUIRED = [
     "gamut",
     "bin/gamut",
@@ -54,7 +55,7 @@ def jars(files: Files) -> dict[str, zipfile.ZipFile]:
     return {
         path: zipfile.ZipFile(io.BytesIO(content))
         for path, content in files.items()
-        if re.fullmatch(r"lib/.*\.jar", path) and path != "lib/gamut.jar"
+        if re.fullmatch(r"lib/.*\.jar", path) and path not in CLASS_PATH_JARS
     }
 
 
@@ -66,15 +67,20 @@ def words(text: bytes) -> str:
     return " ".join(text.decode(errors="replace").split())
 
 
+def class_path(jar: bytes) -> set[str]:
+    manifest = zipfile.ZipFile(io.BytesIO(jar)).read("META-INF/MANIFEST.MF").decode()
+    return {f"lib/{name}" for name in re.findall(r"\S+\.jar", manifest.replace("\r\n ", ""))}
+
+
 def check_layout(files: Files) -> Iterator[str]:
     deploy = [str(file.relative_to(ROOT)) for file in ROOT.glob("deploy/**/*") if file.is_file()]
     for path in [*REQUIRED, *deploy]:
         if path not in files:
             yield f"{path} is missing"
-    manifest = zipfile.ZipFile(io.BytesIO(files["lib/gamut.jar"])).read("META-INF/MANIFEST.MF")
-    class_path = re.findall(r"\S+\.jar", manifest.decode().replace("\r\n ", ""))
-    for path in {f"lib/{name}" for name in class_path} ^ jars(files).keys():
+    for path in class_path(files["lib/gamut.jar"]) ^ jars(files).keys():
         yield f"the class path and lib/ differ in {path}"
+    for path in class_path(files["lib/data-commands.jar"]) - files.keys():
+        yield f"{path} is missing, but the data commands need it"
 
 
 def check_native_code(files: Files) -> Iterator[str]:

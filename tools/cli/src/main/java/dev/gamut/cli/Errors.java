@@ -44,6 +44,7 @@ final class Errors {
 
   /// Of a page of help that cannot be written the handler would not hear.
   private static int execute(CommandLine command, ParseResult result) {
+    ClientPreloader.await();
     try {
       return new RunLast().execute(result);
     } catch (OutputException lost) {

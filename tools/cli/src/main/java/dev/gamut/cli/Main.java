@@ -74,7 +74,6 @@ public final class Main implements Runnable {
   }
 
   public static void main(String[] decoded) throws IOException {
-    JvmDnsCache.shorten();
     PrintWriter out = OutputWriter.ofStandardOutput();
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     System.exit(execute(out, err, decoded));
@@ -86,6 +85,8 @@ public final class Main implements Runnable {
   static int execute(PrintWriter out, PrintWriter err, String... decoded) throws IOException {
     if (decoded.length > 0 && Commands.isClient(decoded[0])) {
       ClientPreloader.start();
+    } else {
+      JvmDnsCache.shorten();
     }
     try {
       String[] arguments = CommandResolver.resolve(Arguments.utf8(decoded));

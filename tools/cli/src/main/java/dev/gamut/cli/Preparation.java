@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Makes a build ready to run, so that less is left to do at every start: renews the class files of
 /// picocli, unpacks the native code of RocksDB and Netty, and writes `gamut.jar`, which has no
-/// classes and names all other jars. They are found beside it, wherever the build is moved to.
+/// classes and names all other jars. They are found beside it, wherever the build is moved to. A
+/// second such jar lists the [DataClassPath].
 ///
 /// Takes the build's folder, with the jars in `lib`.
 final class Preparation {
@@ -45,6 +46,9 @@ final class Preparation {
       }
     }
     writeMainJar(lib.resolve("gamut.jar"), jars);
+    writeMainJar(
+        lib.resolve(DataClassPath.JAR),
+        jars.stream().filter(jar -> DataClassPath.includes(jar.getFileName().toString())).toList());
   }
 
   /// Netty looks in `java.library.path` before it copies a library to a temporary file. The name of

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.jar.Attributes;
+import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Stream;
@@ -18,7 +19,7 @@ import java.util.zip.ZipOutputStream;
 
 /// Turns a copy of a build into the release for one platform, for `./gamut package`.
 ///
-/// 1. Deletes the jars of other platforms, and rewrites the class path in `gamut.jar`.
+/// 1. Deletes the jars of other platforms, and removes them from the two class paths.
 /// 2. Unpacks the platform's native libraries into `native`, and removes them from the RocksDB jar.
 /// 3. Stores Gamut's own jars uncompressed. Third-party jars other than RocksDB's are unchanged.
 /// 4. Writes the third-party notices and the SBOM from the files that remain.
@@ -27,6 +28,7 @@ import java.util.zip.ZipOutputStream;
 /// directory of license texts.
 final class ReleaseAssembler {
   private static final String CLASS_PATH_JAR = "gamut.jar";
+  private static final String DATA_CLASS_PATH_JAR = "data-commands.jar";
 
   private ReleaseAssembler() {}
 
@@ -51,7 +53,9 @@ final class ReleaseAssembler {
       String name = name(jar);
       if (!platform.needs(name)) {
         Files.delete(jar);
-      } else if (name.endsWith(".jar") && !name.equals(CLASS_PATH_JAR)) {
+      } else if (name.endsWith(".jar")
+          && !name.equals(CLASS_PATH_JAR)
+          && !name.equals(DATA_CLASS_PATH_JAR)) {
         jars.add(jar);
       }
     }
@@ -70,7 +74,8 @@ final class ReleaseAssembler {
         rewrite(jar, ZipEntry.STORED, _ -> true);
       }
     }
-    writeClassPath(release.resolve("lib").resolve(CLASS_PATH_JAR), jars);
+    retainInClassPath(release.resolve("lib").resolve(CLASS_PATH_JAR), jars);
+    retainInClassPath(release.resolve("lib").resolve(DATA_CLASS_PATH_JAR), jars);
     Files.writeString(
         release.resolve("THIRD-PARTY-NOTICES.txt"),
         new ThirdPartyNotices(release, licenses).render(jars));
@@ -116,11 +121,17 @@ final class ReleaseAssembler {
     Files.move(rewritten, jar, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  private static void writeClassPath(Path file, List<Path> jars) throws IOException {
-    String names = String.join(" ", jars.stream().map(ReleaseAssembler::name).toList());
-    Manifest manifest = new Manifest();
-    manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
-    manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, names);
+  /// Removes all but these jars from the class path in the manifest of `file`.
+  private static void retainInClassPath(Path file, List<Path> jars) throws IOException {
+    Manifest manifest;
+    try (JarFile jar = new JarFile(file.toFile())) {
+      manifest = jar.getManifest();
+    }
+    Attributes attributes = manifest.getMainAttributes();
+    List<String> names =
+        new ArrayList<>(List.of(attributes.getValue(Attributes.Name.CLASS_PATH).split(" ")));
+    names.retainAll(jars.stream().map(ReleaseAssembler::name).toList());
+    attributes.put(Attributes.Name.CLASS_PATH, String.join(" ", names));
     new JarOutputStream(Files.newOutputStream(file), manifest).close();
   }
 
