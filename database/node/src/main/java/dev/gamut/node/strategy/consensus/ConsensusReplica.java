@@ -134,7 +134,7 @@ public final class ConsensusReplica extends ProtocolEventProcessor<RaftEvent> im
       transactions.readRangesWith(items.ranges());
       reader.views().coordinateWith(transactions::serve, this::writeToLog, this::needsFullDisk);
     }
-    this.replicaReads = new RaftReplicaReads(descriptor);
+    this.replicaReads = new RaftReplicaReads(descriptor, new SuspensionDetector(host)::latestNanos);
     this.compaction = new LogCompaction(host, origin.groupState(), origin.settings().entriesKept());
     this.rebalancing = new LeaderRebalancing(host, descriptor);
     this.members =

@@ -7,6 +7,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.node.strategy.replica.NodeCall;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which reads a Raft replica can serve from its applied state, whether or not it is the
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// the request, by its own clock.
 final class RaftReplicaReads {
   private final PartitionDescriptor descriptor;
+  private final LongSupplier suspendedNanos;
 
   /// The time, on this node's monotonic clock, up to which the replica is known to be current: it
   /// has applied every write that was acknowledged before then.
@@ -30,8 +32,12 @@ final class RaftReplicaReads {
 
   private long nextNanos = Long.MIN_VALUE;
 
-  RaftReplicaReads(PartitionDescriptor descriptor) {
+  /// Creates the read rules of one replica.
+  ///
+  /// @param suspendedNanos returns a monotonic time at or after the machine's latest suspension
+  RaftReplicaReads(PartitionDescriptor descriptor, LongSupplier suspendedNanos) {
     this.descriptor = descriptor;
+    this.suspendedNanos = suspendedNanos;
   }
 
   /// Returns whether the read's consistency level allows a replica other than the leader to serve
@@ -85,7 +91,7 @@ final class RaftReplicaReads {
           case BOUNDED -> {
             advance(applied);
             boolean isFresh =
-                freshAsOfNanos != Long.MIN_VALUE
+                freshAsOfNanos > suspendedNanos.getAsLong()
                     && nowNanos - freshAsOfNanos <= requested.stalenessNanos();
             yield (isFresh || Defect.TRUST_ANY_BOUND.isPlanted())
                 && hasSeen(call.sessionNeed(), applied);

@@ -25,7 +25,8 @@ final class RaftReplicaReadsTest {
   private final RaftReplicaReads reads =
       new RaftReplicaReads(
           new PartitionDescriptor(
-              ID, new TableId(1), 1, 1, Bytes.EMPTY, null, List.of(new NodeId(1), new NodeId(2))));
+              ID, new TableId(1), 1, 1, Bytes.EMPTY, null, List.of(new NodeId(1), new NodeId(2))),
+          () -> Long.MIN_VALUE);
 
   private static NodeCall withinTwoSeconds() {
     Level level = Level.bounded(Duration.ofSeconds(2));
