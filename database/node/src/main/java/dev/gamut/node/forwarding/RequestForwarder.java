@@ -14,6 +14,7 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
+import dev.gamut.model.internal.HomeSite;
 import dev.gamut.node.request.RequestChain;
 import dev.gamut.node.request.RequestCounters;
 import dev.gamut.resilience.CircuitBreaker;
@@ -107,6 +108,7 @@ public final class RequestForwarder {
   private Map<PartitionId, PartitionDescriptor> partitions = Map.of();
   private Set<TableId> tablesOfSites = Set.of();
   private List<NodeId> site = List.of();
+  private final Map<TableId, HomeSite> homes = new HashMap<>();
   private Predicate<NodeId> isUnreachable = _ -> false;
   private Predicate<Request> isPermitted = _ -> false;
   private long usedBytes;
@@ -249,7 +251,7 @@ public final class RequestForwarder {
   /// that can be tried. Returns null if there is none.
   private @Nullable NodeId choose(PartitionId partition, long nowNanos) {
     List<NodeId> replicas = candidates(partition);
-    NodeId first = preferred.get(partition);
+    NodeId first = firstChoice(partition, replicas, nowNanos);
     if (first != null && replicas.remove(first)) {
       replicas.addFirst(first);
     }
@@ -267,6 +269,25 @@ public final class RequestForwarder {
       }
     }
     return usable;
+  }
+
+  /// Returns the replica that last responded, or one in the table's home site. A node in that site
+  /// always starts there, because leadership may have returned and a local redirect is cheap,
+  /// unless a replica has recently been unable to serve a request.
+  private @Nullable NodeId firstChoice(PartitionId id, List<NodeId> replicas, long nowNanos) {
+    NodeId last = preferred.get(id);
+    PartitionDescriptor partition = homes.isEmpty() ? null : partitions.get(id);
+    HomeSite home = partition == null ? null : homes.get(partition.table());
+    if (partition == null
+        || home == null
+        || (last != null && (home.contains(last) || !home.contains(self())))
+        || nowNanos < fallbackUntilNanos.getOrDefault(id, nowNanos)) {
+      return last;
+    }
+    return home.preferredLeaders(partition).stream()
+        .filter(replicas::contains)
+        .findFirst()
+        .orElse(last);
   }
 
   /// Returns the channel to a node, or null for this node and for a node that is not a member.
@@ -320,9 +341,16 @@ public final class RequestForwarder {
         : descriptor.participants();
   }
 
-  /// Records this node's site and the multi-leader tables, whose requests are forwarded within the
-  /// site.
+  /// Records the home sites, this node's site and the multi-leader tables, whose requests are
+  /// forwarded within the site.
   private void updateSites(Catalog catalog) {
+    homes.clear();
+    for (Table table : catalog.tables().values()) {
+      HomeSite home = HomeSite.of(table.spec(), catalog.members());
+      if (home.isSet()) {
+        homes.put(table.id(), home);
+      }
+    }
     for (List<NodeId> nodes : Member.sites(catalog.members()).values()) {
       site = nodes.contains(dependencies.self()) ? nodes : site;
     }

@@ -350,7 +350,8 @@ public final class TableCommand implements Runnable {
         "",
         "Applies to single-leader and consensus tables. The leader of each partition pauses"
             + " writes until the other node has caught up, and then hands over. Clients wait for"
-            + " a few milliseconds. The new leader remains the leader until it stops or fails."
+            + " a few milliseconds. The new leader remains the leader until it stops or fails, or"
+            + " the table's home site changes."
       },
       footer = {
         "",

@@ -53,6 +53,9 @@ public final class PartitionRoute {
 
   private final boolean isOfSites;
 
+  /// The nodes in the client's site.
+  private final Set<RequestChannel> site;
+
   /// The replicas that store the whole partition and are also in `near`, the client's site.
   private final List<RequestChannel> completeNear;
 
@@ -112,6 +115,7 @@ public final class PartitionRoute {
     this.far = this.replicas.stream().filter(peer -> !near.contains(peer)).toList();
     this.rotation = isLeaderless() ? near : this.replicas;
     this.isOfSites = nearness.isOfSites();
+    this.site = nearness.nodes();
     this.completeNear = completeReplicas.stream().filter(near::contains).toList();
     this.preferred = rotation.getFirst();
     this.relay = (int) (partition().value() % members.size());
@@ -185,13 +189,19 @@ public final class PartitionRoute {
 
   /// Redirects requests to a replica in the client's own home site from time to time, while the
   /// presumed leader is elsewhere. That replica either leads again or names the leader, whereas the
-  /// same information from a former leader would cost a round trip between sites.
-  private void probeHome(long nowNanos) {
+  /// same information from a former leader would cost a round trip between sites. Unreachable nodes
+  /// of the site are probed in the background, so that no request waits for them.
+  private void probeHome(OperationDispatcher dispatcher, long nowNanos) {
     if (nowNanos < homeProbeNanos || localHome.contains(preferred)) {
       return;
     }
+    for (RequestChannel node : members) {
+      if (site.contains(node) && !node.isReachable(nowNanos)) {
+        dispatcher.probeIfDue(node, nowNanos);
+      }
+    }
     for (RequestChannel replica : localHome) {
-      if (replica.isOpen() && replica.isHealthy(nowNanos)) {
+      if (replica.isReachable(nowNanos) && replica.isHealthy(nowNanos)) {
         homeProbeNanos = nowNanos + HOME_PROBE_NANOS;
         preferred = replica;
         return;
@@ -312,7 +322,7 @@ public final class PartitionRoute {
       }
     }
     if (!localHome.isEmpty() && pending.latest == null) {
-      probeHome(nowNanos);
+      probeHome(pending.dispatcher, nowNanos);
     }
     RequestChannel nearest = pending.isForNearest() ? nearest(nowNanos) : null;
     if (nearest != null) {
