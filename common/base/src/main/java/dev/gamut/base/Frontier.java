@@ -1,6 +1,7 @@
 package dev.gamut.base;
 
 import java.util.Arrays;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /// A set of dots, by origin, in ranges: what a replica has seen, or what a writer had. The *base*
@@ -30,6 +31,23 @@ public final class Frontier {
   public static Frontier ofRange(long origin, long first, long last) {
     Invariant.require(first >= 1 && first <= last, "no range of dots: %d to %d", first, last);
     return new Frontier(new long[] {origin}, new long[][] {{first, last}});
+  }
+
+  /// Returns the dots of one origin that a bit set lists: bit `n` stands for sequence `n + 1`.
+  public static Frontier ofBits(long origin, BitSet bits) {
+    if (bits.isEmpty()) {
+      return EMPTY;
+    }
+    long[] bounds = new long[2 * bits.cardinality()];
+    int count = 0;
+    int first = bits.nextSetBit(0);
+    while (first >= 0) {
+      int end = bits.nextClearBit(first);
+      bounds[count++] = first + 1L;
+      bounds[count++] = end;
+      first = bits.nextSetBit(end);
+    }
+    return new Frontier(new long[] {origin}, new long[][] {Arrays.copyOf(bounds, count)});
   }
 
   public boolean isEmpty() {

@@ -10,9 +10,11 @@ import dev.gamut.node.statemachine.MigratedWriteOutcomes;
 import dev.gamut.node.strategy.replica.DelegatingCall;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.wire.Result;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -49,8 +51,36 @@ final class ReceivedWriteNumbers {
     /// The number of the client's writes that are in flight or have ended with an unknown outcome.
     long pending;
 
+    /// The numbers that have yet to be added to both windows, as offsets from `blockStart`. Adding
+    /// each one separately would copy the hundreds of ranges that a busy client has in a block.
+    private final BitSet buffered = new BitSet(0);
+
+    private long blockStart;
+
     Writes(Writer writer) {
       this.writer = writer;
+    }
+
+    void add(OperationId id) {
+      long start = SequenceWindow.blockStart(id.sequence());
+      if (pending > 0 && start == blockStart && id.sequence() > 0) {
+        buffered.set((int) (id.sequence() - start));
+      } else {
+        flush();
+        blockStart = start;
+        used = with(used, id);
+        unsettled = pending == 0 ? SequenceWindow.of(id.sequence()) : with(unsettled, id);
+      }
+      pending++;
+    }
+
+    void flush() {
+      if (!buffered.isEmpty()) {
+        SequenceWindow added = SequenceWindow.ofBlock(blockStart, buffered);
+        used = used.union(added);
+        unsettled = unsettled.union(added);
+        buffered.clear();
+      }
     }
 
     void completeOne() {
@@ -76,10 +106,7 @@ final class ReceivedWriteNumbers {
     OperationId id = call.request().envelope().operation();
     Writer writer = new Writer(id.client(), id.expires().millis(), table);
     Writes writes = recent.computeIfAbsent(writer, Writes::new);
-    SequenceWindow number = SequenceWindow.of(id.sequence());
-    writes.used = with(writes.used, id);
-    writes.unsettled = writes.pending == 0 ? number : with(writes.unsettled, id);
-    writes.pending++;
+    writes.add(id);
     if (WRITERS_MAX.isExceededBy(recent.size())) {
       evict(recent.pollFirstEntry().getValue());
     }
@@ -100,20 +127,27 @@ final class ReceivedWriteNumbers {
     }
   }
 
+  private List<Writes> writesTo(TableId table) {
+    List<Writes> found =
+        Stream.concat(inDoubt.stream(), recent.values().stream())
+            .filter(writes -> writes.writer.table().equals(table))
+            .toList();
+    found.forEach(Writes::flush);
+    return found;
+  }
+
   /// Passes `each` the ID of every client that has writes to a table without a definite outcome,
   /// and a superset of the sequence numbers of those writes.
   void listPending(TableId table, BiConsumer<Long, SequenceWindow> each) {
-    Stream.concat(inDoubt.stream(), recent.values().stream())
-        .filter(writes -> writes.pending > 0 && writes.writer.table().equals(table))
+    writesTo(table).stream()
+        .filter(writes -> writes.pending > 0)
         .forEach(writes -> each.accept(writes.writer.client(), writes.unsettled));
   }
 
   /// Passes `each` the ID of every client that has written to a table, and the sequence numbers
   /// that it used. A client can occur more than once.
   void list(TableId table, BiConsumer<Long, SequenceWindow> each) {
-    Stream.concat(inDoubt.stream(), recent.values().stream())
-        .filter(writes -> writes.writer.table().equals(table))
-        .forEach(writes -> each.accept(writes.writer.client(), writes.used));
+    writesTo(table).forEach(writes -> each.accept(writes.writer.client(), writes.used));
     if (evicted.containsKey(table)) {
       each.accept(MigratedWriteOutcomes.EVICTED_IDS, evicted.get(table));
     }

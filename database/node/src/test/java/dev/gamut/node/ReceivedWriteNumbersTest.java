@@ -1,11 +1,13 @@
 package dev.gamut.node;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.PartitionId;
+import dev.gamut.base.RandomSource;
 import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
 import dev.gamut.model.OperationId;
@@ -20,8 +22,12 @@ import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class ReceivedWriteNumbersTest {
@@ -55,8 +61,34 @@ final class ReceivedWriteNumbersTest {
     assertTrue(usedBy(MigratedWriteOutcomes.EVICTED_IDS).contains(EXPIRES.millis()));
   }
 
+  @Test
+  void theNumbersOfConcurrentWritesAreReportedExactly() {
+    RandomSource random = RandomSource.seeded(1);
+    Set<Long> sent = new HashSet<>();
+    for (long base = 1; base < 3_000; base++) {
+      long sequence = base + random.below(8);
+      if (random.chance(0.5)) {
+        write(1, sequence);
+        sent.add(sequence);
+      }
+    }
+    List<SequenceWindow> windows = new ArrayList<>();
+    received.listPending(TABLE, (_, pending) -> windows.add(pending));
+    windows.add(usedBy(1));
+    assertEquals(2, windows.size());
+    for (SequenceWindow window : windows) {
+      for (long sequence = 1; sequence < 3_100; sequence++) {
+        assertEquals(sent.contains(sequence), window.contains(sequence), "number " + sequence);
+      }
+    }
+  }
+
   private NodeCall write(long client) {
-    OperationId id = new OperationId(client, 1, 1, EXPIRES);
+    return write(client, 1);
+  }
+
+  private NodeCall write(long client, long sequence) {
+    OperationId id = new OperationId(client, sequence, 1, EXPIRES);
     Envelope envelope = Envelope.own(Priority.INTERACTIVE, 1, new PartitionId(1), 1, id, false);
     Operation delete = new Operation.Delete(Bytes.EMPTY, new Condition.Always());
     return received.record(new InternalCall(new Request(envelope, delete), 1, (_, _) -> {}), TABLE);

@@ -6,6 +6,7 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,16 @@ public record SequenceWindow(long floor, List<Range> summary, Frontier exact) {
     return sequence < 1
         ? EMPTY
         : new SequenceWindow(0, List.of(), Frontier.ofRange(sequence / BLOCK, dot, dot));
+  }
+
+  /// Returns the first number of the block that contains a number.
+  public static long blockStart(long sequence) {
+    return sequence - sequence % BLOCK;
+  }
+
+  /// Returns the window of positive numbers in one block, given as offsets from its [#blockStart].
+  public static SequenceWindow ofBlock(long start, BitSet offsets) {
+    return new SequenceWindow(0, List.of(), Frontier.ofBits(start / BLOCK, offsets));
   }
 
   /// Returns the window of all numbers below the given one, none of which is exact.

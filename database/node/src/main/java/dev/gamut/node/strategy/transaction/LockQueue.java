@@ -87,6 +87,10 @@ public final class LockQueue {
   /// will lock.
   private final Map<TransactionId, List<KeyUse>> locking = new HashMap<>();
 
+  /// How many of the keys and ranges in `locking` have each encoded key, which is empty for a
+  /// range. Most requests share no key with them, and so need not be compared with each.
+  private final Map<Bytes, Integer> lockingCounts = new HashMap<>();
+
   /// The transactions whose finish entry, which releases their locks, is proposed but not yet
   /// applied.
   private final Set<TransactionId> ending = new HashSet<>();
@@ -275,13 +279,24 @@ public final class LockQueue {
       locks.addHolders(key.encodedKey(), key.isWritten(), found);
     }
     found.removeAll(ending);
-    locking.forEach(
-        (id, locked) -> {
-          if (conflict(keys, locked)) {
-            found.add(id);
-          }
-        });
+    if (mayConflictWithLocking(keys)) {
+      locking.forEach(
+          (id, locked) -> {
+            if (conflict(keys, locked)) {
+              found.add(id);
+            }
+          });
+    }
     return found;
+  }
+
+  private boolean mayConflictWithLocking(List<KeyUse> keys) {
+    for (KeyUse key : keys) {
+      if (key.range() != null || lockingCounts.containsKey(key.encodedKey())) {
+        return true;
+      }
+    }
+    return lockingCounts.containsKey(Bytes.EMPTY);
   }
 
   /// Returns the transactions other than `own` whose locks block these keys. `own` is excluded
@@ -432,7 +447,18 @@ public final class LockQueue {
 
   /// Records that a transaction's prepare entry is being proposed.
   void locking(TransactionId id, List<KeyUse> keys) {
+    removeLocking(id);
     locking.put(id, keys);
+    keys.forEach(key -> lockingCounts.merge(key.encodedKey(), 1, Integer::sum));
+  }
+
+  private void removeLocking(TransactionId id) {
+    List<KeyUse> keys = locking.remove(id);
+    if (keys != null) {
+      for (KeyUse key : keys) {
+        lockingCounts.computeIfPresent(key.encodedKey(), (_, n) -> n == 1 ? null : n - 1);
+      }
+    }
   }
 
   boolean isLocking(TransactionId id) {
@@ -442,7 +468,7 @@ public final class LockQueue {
   /// Records that a transaction's prepare entry, which locks its keys, has been applied or has
   /// failed. Removes the transaction from the queue, and resumes the waiters.
   void locked(TransactionId id) {
-    locking.remove(id);
+    removeLocking(id);
     leave(id);
   }
 
