@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 /// applied later than it would have been, which the writes that waited for its locks rely on. The
 /// transactions hold their locks at the same time, so they write different keys.
 record MergedFinishes(Request request, List<NodeCall> calls) implements NodeCall {
-  private static final Limit COUNT_MAX = new Limit("consensus.merged-finishes", 64, 2, 3);
+  private static final Limit COUNT_MAX = new Limit("consensus.merged-finishes", 64, 1, 2);
 
   private static final Limit WRITTEN_BYTES_MAX =
-      new Limit("consensus.merged-finish-bytes", 256 << 10, 50, 500);
+      new Limit("consensus.merged-finish-bytes", 256 << 10, 1, 100);
 
   /// Returns whether a call finishes one committed transaction.
   static boolean isFinish(NodeCall call) {
