@@ -55,6 +55,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -457,7 +458,13 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
   }
 
   public void setHostFigures(HostMetrics figures) {
-    node.setHostFigures(new MemoryMetrics(figures));
+    HostMetrics withMemory = new MemoryMetrics(figures);
+    node.setHostFigures(
+        clockAheadMillis -> {
+          Map<String, Long> all = new TreeMap<>(withMemory.get(clockAheadMillis));
+          redisCounters.origins().addFigures(all);
+          return all;
+        });
   }
 
   @Override

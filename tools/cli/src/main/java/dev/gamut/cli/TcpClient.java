@@ -19,6 +19,7 @@ import dev.gamut.iosystem.RealClientWorld;
 import dev.gamut.iosystem.network.NettyDialer;
 import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.Member;
 import dev.gamut.rpc.RoundTripEstimate;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.ClientApi;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,8 @@ public final class TcpClient implements AutoCloseable {
 
   private final Gamut gamut;
   private final ClientWorld world;
+  private final String site;
+  private final Function<ClientApi, TcpClient> reconnect;
   private volatile boolean isForced;
   private volatile Consumer<List<NodeId>> unreachable = _ -> {};
 
@@ -49,10 +53,13 @@ public final class TcpClient implements AutoCloseable {
       ClientConfig config,
       UUID cluster,
       SiteLinkEmulation links,
-      @Nullable Credentials credentials) {
+      @Nullable Credentials credentials,
+      ClientApi api) {
+    site = config.site();
+    reconnect = other -> new TcpClient(config, cluster, links, credentials, other);
     ClientPreloader.await();
     world = open(cluster, links, credentials);
-    gamut = Gamut.connect(ClientOptions.of(config, ClientApi.COMMAND_LINE), world);
+    gamut = Gamut.connect(ClientOptions.of(config, api), world);
   }
 
   private static ClientWorld open(
@@ -82,7 +89,25 @@ public final class TcpClient implements AutoCloseable {
       UUID cluster,
       SiteLinkEmulation links,
       @Nullable Credentials credentials) {
-    return new TcpClient(config, cluster, links, credentials);
+    return new TcpClient(config, cluster, links, credentials, ClientApi.COMMAND_LINE);
+  }
+
+  /// Opens another client like this one, whose requests nodes do not count as application traffic.
+  public TcpClient openForProbes() {
+    return reconnect.apply(ClientApi.PROBE);
+  }
+
+  /// Returns the site that was specified for this client, or an empty string.
+  public String site() {
+    return site;
+  }
+
+  /// Measures up to `count` consecutive round trips to a node, over a new connection.
+  ///
+  /// @return the nanoseconds of each that completed within the timeout; it never fails
+  public CompletableFuture<List<Long>> ping(
+      Catalog catalog, Member node, int count, long timeoutNanos) {
+    return new NodePing(catalog.version(), count, timeoutNanos).start(world, node.address());
   }
 
   /// Returns the time that is added to a default timeout for the distance between the nodes.

@@ -10,7 +10,10 @@ import dev.gamut.cli.OutputWriter;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.certificate.NodeSockets;
 import dev.gamut.cli.data.DataCommand;
+import dev.gamut.cli.data.Replies;
 import dev.gamut.cli.data.Tables;
+import dev.gamut.client.core.BackupCall;
+import dev.gamut.client.core.Reply;
 import dev.gamut.commands.latency.LatencyRow.KnownLatency;
 import dev.gamut.commands.latency.LatencyRow.LogScale;
 import dev.gamut.commands.latency.LatencyRow.TimeText;
@@ -21,6 +24,8 @@ import dev.gamut.model.LevelOffer;
 import dev.gamut.model.Member;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableOptions;
+import dev.gamut.wire.RequestOrigin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,7 +45,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "latency",
     description = {
-      "Measure the latency numbers that every engineer should know on this machine.",
+      "Measure the latency of this machine and the cluster, and suggest home sites.",
       "",
       "Measures CPU caches, memory, disk, network, and reads and writes of the cluster, one"
           + " operation at a time. For comparison, ◆ marks the values from the well-known list by"
@@ -48,14 +53,25 @@ import picocli.CommandLine.Parameters;
           + " represent a factor of 1,000.",
       "",
       "If no table is specified, a temporary table is created for each strategy. If one is"
-          + " specified, 1,000 items are added to it and removed at the end. If no cluster is"
-          + " running, only the machine is measured."
+          + " specified, up to 1,000 items are added to it and removed at the end. If no cluster is"
+          + " running, only the machine is measured.",
+      "",
+      "If the cluster's sites are at least 5 ms apart, puts, gets, transactions and locks are also"
+          + " reported in measured round trips between sites, alongside their physical limits. Run"
+          + " the command in the application's site. On a local cluster, it runs in --site, or else"
+          + " in the table's home site or the first site. This takes about 150 round trips, and"
+          + " creates the system table of the locks if it does not exist.",
+      "",
+      "A home site is suggested for a table if more than half of its writes and linearizable reads"
+          + " in the last 5 to 10 minutes came from one site. The command's own requests are not"
+          + " counted."
     },
     footer = {
       "",
       "Examples:",
       "  gamut lab latency",
       "  gamut lab latency carts  # the consistency levels of one table",
+      "  gamut lab latency --site eu  # round trips as seen from one site",
       "  gamut lab latency --svg latency.svg  # also write a chart",
       "  gamut lab latency --output json",
       "",
@@ -91,7 +107,8 @@ public final class LatencyCommand implements Callable<Integer> {
       names = "--seconds",
       paramLabel = "S",
       defaultValue = "12",
-      description = "Approximate total duration. Default: ${DEFAULT-VALUE}.")
+      description =
+          "Approximate total duration, unless sites are distant. Default: ${DEFAULT-VALUE}.")
   private double seconds;
 
   @Option(
@@ -99,6 +116,11 @@ public final class LatencyCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description = "Also write the results as an SVG chart.")
   private @Nullable Path svg;
+
+  // The results that only a cluster with several sites has.
+  private @Nullable RoundTripTable roundTrips;
+  private @Nullable SiteAdvice advice;
+  private final List<String> notes = new ArrayList<>();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -136,6 +158,18 @@ public final class LatencyCommand implements Callable<Integer> {
     if (!missing.isEmpty()) {
       fields.put("missing", missing);
       text += "\n\nOnly this machine was measured: " + missing;
+    }
+    if (roundTrips != null) {
+      fields.put("roundTrips", roundTrips.toMap());
+      text += "\n\n" + roundTrips.text(output::styled);
+    }
+    if (!notes.isEmpty()) {
+      fields.put("notes", notes);
+      text += "\n\n" + String.join("\n", notes);
+    }
+    if (advice != null) {
+      fields.putAll(advice.toMap());
+      text += "\n\n" + advice.text(output::styled);
     }
     output.say(text, fields);
   }
@@ -179,30 +213,95 @@ public final class LatencyCommand implements Callable<Integer> {
 
   private void cluster(TcpClient client, @Nullable Table named, List<LatencyRow> rows)
       throws IOException, InterruptedException {
-    long timeoutNanos = connection.timeoutNanos();
-    Catalog catalog = client.catalog(timeoutNanos);
-    NodeSockets sockets = NodeSockets.of(connection.credentials());
-    for (Member member : catalog.members()) {
-      roundTrip(member, sockets, rows);
+    Catalog catalog = client.catalog(connection.timeoutNanos());
+    List<String> sites = RequestOrigin.sites(catalog);
+    if (sites.isEmpty() || !client.site().isEmpty() || !connection.isLocal()) {
+      probe(client, catalog, named, rows);
+      return;
     }
-    TemporaryTables temporary = new TemporaryTables(client, timeoutNanos);
-    try (TableLatencyProbe probe = new TableLatencyProbe(client, timeoutNanos)) {
-      if (named != null) {
-        probe.add("table " + named.name() + ", " + named.spec().strategy().label(), named);
+    // A local cluster's emulated latency applies only to a client that is in one of its sites.
+    String home = named == null ? null : TableOptions.HOME.of(named.spec());
+    try (TcpClient inSite =
+        connection.openIn(home != null && sites.contains(home) ? home : sites.getFirst())) {
+      probe(inSite, catalog, named, rows);
+    }
+  }
+
+  private void probe(TcpClient usual, Catalog catalog, @Nullable Table named, List<LatencyRow> rows)
+      throws IOException, InterruptedException {
+    long timeoutNanos = connection.timeoutNanos();
+    try (TcpClient client = usual.openForProbes()) {
+      SiteDistances distances = null;
+      if (!RequestOrigin.sites(catalog).isEmpty()) {
+        output.progressInPlace("measuring the round trips between sites");
+        distances = SiteDistances.measure(client, catalog, timeoutNanos, notes::add);
+        advice = advise(client, catalog, named);
+      }
+      if (distances == null) {
+        NodeSockets sockets = NodeSockets.of(connection.credentials());
+        for (Member member : catalog.members()) {
+          roundTrip(member, sockets, rows);
+        }
       } else {
-        List<StrategyKind> kinds = new ArrayList<>(ORDER);
-        if (Member.sites(catalog.members()).size() > 1) {
-          kinds.add(StrategyKind.MULTI_LEADER);
+        rows.addAll(distances.rows());
+      }
+      TemporaryTables temporary = new TemporaryTables(client, catalog.members(), timeoutNanos);
+      try {
+        List<Table> tables = named == null ? temporaryTables(temporary, catalog) : List.of(named);
+        rows.addAll(levels(client, tables, distances));
+        if (distances != null) {
+          DistantMeasurement distant =
+              new DistantMeasurement(
+                  client, distances, timeoutNanos, output::progressInPlace, notes::add);
+          roundTrips =
+              named == null ? distant.ofTemporary(tables, temporary) : distant.of(named.name());
         }
-        output.progressInPlace("creating temporary tables");
-        for (StrategyKind kind : kinds) {
-          probe.add("a " + kind.label() + " table", temporary.create(kind, catalog.members()));
-        }
+      } finally {
+        temporary.drop();
+      }
+    }
+  }
+
+  private @Nullable SiteAdvice advise(TcpClient client, Catalog catalog, @Nullable Table named)
+      throws InterruptedException {
+    Reply reply = client.ask(new BackupCall.ProbeMembers(connection.timeoutNanos()));
+    if (reply instanceof Reply.Statuses statuses) {
+      return SiteAdvice.of(catalog, named, statuses.members(), connection.asArguments());
+    }
+    notes.add("No home site is suggested: " + Replies.unexpected(reply).text());
+    return null;
+  }
+
+  private List<Table> temporaryTables(TemporaryTables temporary, Catalog catalog)
+      throws InterruptedException {
+    List<StrategyKind> kinds = new ArrayList<>(ORDER);
+    if (Member.sites(catalog.members()).size() > 1) {
+      kinds.add(StrategyKind.MULTI_LEADER);
+    }
+    output.progressInPlace("creating temporary tables");
+    return Parallel.map(kinds, kind -> temporary.create(kind, spec -> spec));
+  }
+
+  /// Measures puts, and gets at each consistency level.
+  private List<LatencyRow> levels(
+      TcpClient client, List<Table> tables, @Nullable SiteDistances distances)
+      throws InterruptedException {
+    long timeoutNanos = connection.timeoutNanos();
+    try (TableLatencyProbe probe =
+        distances != null
+            ? TableLatencyProbe.distant(client, timeoutNanos)
+            : new TableLatencyProbe(client, timeoutNanos)) {
+      for (Table each : tables) {
+        String strategy = each.spec().strategy().label();
+        probe.add(
+            table == null ? "a " + strategy + " table" : "table " + each.name() + ", " + strategy,
+            each);
       }
       output.progressInPlace("measuring gets and puts");
-      rows.addAll(probe.measure(SLICES_OF_TABLES * slice()));
-    } finally {
-      temporary.drop();
+      long nanos = SLICES_OF_TABLES * slice();
+      return distances != null
+          ? probe.measureDistant(distances.unitNanos(), nanos)
+          : probe.measure(nanos);
     }
   }
 
@@ -453,7 +552,8 @@ public final class LatencyCommand implements Callable<Integer> {
       output.progress("measuring for about " + NANOS / 1_000_000_000 + " s");
       Map<String, LatencyRow> measured = new LinkedHashMap<>();
       try (Interruption _ = Interruption.ofThisThread();
-          TableLatencyProbe probe = new TableLatencyProbe(client, connection.timeoutNanos())) {
+          TcpClient probes = client.openForProbes();
+          TableLatencyProbe probe = new TableLatencyProbe(probes, connection.timeoutNanos())) {
         probe.addLevels(table);
         probe.measure(NANOS).forEach(row -> measured.put(row.name(), row));
       }

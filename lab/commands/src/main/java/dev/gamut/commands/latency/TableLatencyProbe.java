@@ -18,13 +18,17 @@ import dev.gamut.model.SessionToken;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.SplittableRandom;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.HdrHistogram.Histogram;
 
 /// Gets and puts of tables, one at a time, at each level that their strategies offer.
@@ -35,26 +39,39 @@ final class TableLatencyProbe implements AutoCloseable {
   private static final int ROUNDS = 6;
   private static final int ROUNDS_BEFORE = 2;
   private static final long BOUND_NANOS = 2_000_000_000L;
-  private static final BenchmarkTableTarget.Items ITEMS =
-      new BenchmarkTableTarget.Items(1_000, 256);
+  private static final int VALUE_SIZE = 256;
+
+  /// The calls of each operation between distant sites, after one that is not counted.
+  private static final int DISTANT_CALLS = 9;
 
   private final TcpClient client;
   private final long timeoutNanos;
-  private final SplittableRandom random = new SplittableRandom(1);
+  private final BenchmarkTableTarget.Items items;
+  private final Random random = new Random(1);
   private final List<Operation> operations = new ArrayList<>();
   private final List<BenchmarkTableTarget> targets = new ArrayList<>();
 
   private record Operation(
       String group, String name, Supplier<CompletableFuture<String>> begin, Histogram nanos) {}
 
+  /// Returns a probe with so few items that they are all written in one round of requests.
+  static TableLatencyProbe distant(TcpClient client, long timeoutNanos) {
+    return new TableLatencyProbe(client, timeoutNanos, 64);
+  }
+
   TableLatencyProbe(TcpClient client, long timeoutNanos) {
+    this(client, timeoutNanos, 1_000);
+  }
+
+  private TableLatencyProbe(TcpClient client, long timeoutNanos, int itemCount) {
+    this.items = new BenchmarkTableTarget.Items(itemCount, VALUE_SIZE);
     this.client = client;
     this.timeoutNanos = timeoutNanos;
   }
 
   /// @param group what the rows of this table stand under
   void add(String group, Table table) {
-    BenchmarkTableTarget target = new BenchmarkTableTarget(client, table, ITEMS, timeoutNanos);
+    BenchmarkTableTarget target = new BenchmarkTableTarget(client, table, items, timeoutNanos);
     targets.add(target);
     switch (table.spec().strategy()) {
       case CONSENSUS -> {
@@ -96,7 +113,7 @@ final class TableLatencyProbe implements AutoCloseable {
 
   /// A get at each level that the table offers, by the level's name.
   void addLevels(Table table) {
-    BenchmarkTableTarget target = new BenchmarkTableTarget(client, table, ITEMS, timeoutNanos);
+    BenchmarkTableTarget target = new BenchmarkTableTarget(client, table, items, timeoutNanos);
     targets.add(target);
     for (Level.Kind kind : LevelOffer.levels(table.spec().strategy(), table.spec().quorums())) {
       long bound = kind == Level.Kind.BOUNDED ? BOUND_NANOS : 0;
@@ -111,7 +128,7 @@ final class TableLatencyProbe implements AutoCloseable {
   }
 
   private void get(String group, String name, BenchmarkTableTarget target, ReadTerms terms) {
-    add(group, name, () -> target.get(random.nextInt(ITEMS.count()), terms));
+    add(group, name, () -> target.get(random.nextInt(items.count()), terms));
   }
 
   /// Nodes keep in memory what is read again and again.
@@ -121,7 +138,7 @@ final class TableLatencyProbe implements AutoCloseable {
   }
 
   private void put(String group, String name, BenchmarkTableTarget target) {
-    add(group, name, () -> target.begin(0, OperationMix.Kind.PUT, random.nextInt(ITEMS.count())));
+    add(group, name, () -> target.begin(0, OperationMix.Kind.PUT, random.nextInt(items.count())));
   }
 
   private void add(String group, String name, Supplier<CompletableFuture<String>> begin) {
@@ -141,15 +158,63 @@ final class TableLatencyProbe implements AutoCloseable {
         OneCaller.repeat(operation.begin(), operation.nanos(), turn);
       }
     }
+    return rows();
+  }
+
+  private List<LatencyRow> rows() {
     return operations.stream()
         .map(each -> LatencyRow.of(each.group(), each.name(), each.nanos(), null))
         .toList();
   }
 
+  /// Measures the operations that cross sites concurrently, because they mostly wait for the
+  /// network and taking turns would last minutes. The others would disturb each other, and take
+  /// turns.
+  ///
+  /// @param unitNanos the round trip between sites
+  /// @param forNanos the approximate duration of the operations that take turns
+  List<LatencyRow> measureDistant(long unitNanos, long forNanos) throws InterruptedException {
+    Parallel.each(targets, BenchmarkTableTarget::fill);
+    Parallel.each(
+        operations,
+        operation -> {
+          Thread.sleep(
+              Duration.ofNanos(unitNanos * operations.indexOf(operation) / operations.size()));
+          call(operation);
+        });
+    for (Operation operation : operations) {
+      if (operation.nanos().getValueAtPercentile(50) < unitNanos / 2) {
+        call(operation);
+        OneCaller.repeat(operation.begin(), operation.nanos(), forNanos / operations.size());
+      }
+    }
+    return rows();
+  }
+
+  /// Replaces the results of an operation with those of a few new calls.
+  private static void call(Operation operation) throws InterruptedException {
+    operation.nanos().reset();
+    for (int call = 0; call <= DISTANT_CALLS; call++) {
+      Parallel.checkInterrupt();
+      long begun = System.nanoTime();
+      String error = operation.begin().get().join();
+      if (!error.isEmpty()) {
+        throw failed(error);
+      }
+      if (call > 0) {
+        operation.nanos().recordValue(Math.min(System.nanoTime() - begun, Timed.HIGHEST_NANOS));
+      }
+    }
+  }
+
+  private static CommandException failed(String error) {
+    return CommandException.unavailable("an operation failed: " + error, "See `gamut status`.");
+  }
+
   /// Removes the items that were written for the measurement.
   @Override
   public void close() {
-    targets.forEach(BenchmarkTableTarget::close);
+    Parallel.uninterruptibly(targets, BenchmarkTableTarget::close);
   }
 
   /// Does the same operation again and again, each when the one before was answered. Like `gamut
@@ -181,8 +246,7 @@ final class TableLatencyProbe implements AutoCloseable {
         throw early;
       }
       if (!caller.error.isEmpty()) {
-        throw CommandException.unavailable(
-            "an operation failed: " + caller.error, "See `gamut status`.");
+        throw failed(caller.error);
       }
     }
 
@@ -220,17 +284,28 @@ final class TableLatencyProbe implements AutoCloseable {
     private final long timeoutNanos;
 
     /// Those that may be there.
-    private final List<String> names = new ArrayList<>();
+    private final List<String> names = new CopyOnWriteArrayList<>();
 
-    TemporaryTables(TcpClient client, long timeoutNanos) {
+    private final List<Member> members;
+    private final AtomicInteger count = new AtomicInteger();
+
+    TemporaryTables(TcpClient client, List<Member> members, long timeoutNanos) {
+      this.members = members;
       this.client = client;
       this.timeoutNanos = timeoutNanos;
     }
 
-    Table create(StrategyKind kind, List<Member> members) throws InterruptedException {
+    /// Creates a table. Thread-safe.
+    ///
+    /// @param options changes the defaults
+    Table create(StrategyKind kind, UnaryOperator<TableSpec> options) throws InterruptedException {
       String name =
           Text.format(
-              "latency-%s-%x-%x", kind.label(), ProcessHandle.current().pid(), System.nanoTime());
+              "latency-%s-%x-%x-%d",
+              kind.label(),
+              ProcessHandle.current().pid(),
+              System.nanoTime(),
+              count.incrementAndGet());
       TableSpec open =
           switch (kind) {
             case CONSENSUS -> TableSpec.consensus(name);
@@ -240,15 +315,19 @@ final class TableLatencyProbe implements AutoCloseable {
             case LOCAL -> TableSpec.local(name);
           };
       names.add(name);
-      client.change(new Call.CreateTable(open.forMembers(members), timeoutNanos));
+      Call create = new Call.CreateTable(options.apply(open).forMembers(members), timeoutNanos);
+      // An interrupt must not end the wait, or the table could be created after it was dropped.
+      Parallel.uninterruptibly(List.of(create), client::change);
       return Tables.find(client, name, timeoutNanos);
     }
 
     /// As far as that is possible: this is the end of a command that has its answer, or an error.
-    void drop() throws InterruptedException {
-      for (String name : names) {
-        Reply _ = client.ask(new Call.DropTable(name, timeoutNanos));
-      }
+    void drop() {
+      Parallel.uninterruptibly(
+          names,
+          name -> {
+            Reply _ = client.ask(new Call.DropTable(name, timeoutNanos));
+          });
     }
   }
 }
