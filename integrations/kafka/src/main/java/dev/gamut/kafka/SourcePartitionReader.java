@@ -273,7 +273,8 @@ final class SourcePartitionReader {
       KafkaSourceOffset after = i == wanted.size() - 1 ? next : offset.at(change.position());
       records.addAll(events.change(change, isAheadOfSnapshot(change), offset, after));
       offset = after;
-      bytes += size(change.siblingsBefore()) + size(change.siblings());
+      bytes +=
+          (change.isBeforeOmitted() ? 0 : size(change.siblingsBefore())) + size(change.siblings());
     }
     offset = next;
     queue.add(records, bytes);

@@ -103,14 +103,17 @@ final class SourceRecordBuilder {
       KafkaSourceOffset before,
       KafkaSourceOffset after) {
     boolean isDelete = change.siblings().isEmpty();
-    String op = isDelete ? "d" : change.siblingsBefore().isEmpty() ? "c" : "u";
+    // As in Debezium, "u" without `before` means that the old value is unknown.
+    boolean isOmitted = change.isBeforeOmitted();
+    List<Item.Sibling> old = isOmitted ? List.of() : change.siblingsBefore();
+    String op = isDelete ? "d" : old.isEmpty() && !isOmitted ? "c" : "u";
     Struct key = key(change.key());
     Struct event =
         event(
             op,
             change.version(),
             change.time().toEpochMilli(),
-            isAheadOfSnapshot && config.requiresExactlyOnce() ? List.of() : change.siblingsBefore(),
+            isAheadOfSnapshot && config.requiresExactlyOnce() ? List.of() : old,
             change.siblings());
     if (!isDelete || !config.hasTombstones()) {
       return List.of(new SourceRecord(source, after.toMap(), topic, KEY, key, EVENT, event));

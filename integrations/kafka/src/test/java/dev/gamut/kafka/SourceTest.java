@@ -129,6 +129,24 @@ final class SourceTest {
   }
 
   @Test
+  void aPutWithoutItsOldValueIsNotPublishedAsANewItem() throws Exception {
+    Table table = filled(TableSpec.consensus("lean").withOldValues(false), 1);
+    try (SourceWorker worker = new SourceWorker(settings("lean"))) {
+      worker.restart(1);
+      awaitContents(worker, table, false);
+      table.put("k0", "later");
+      table.put("k0", "latest");
+      awaitContents(worker, table, false);
+
+      for (SourceRecord record : worker.published) {
+        Struct event = (Struct) record.value();
+        assertTrue(List.of("r", "u").contains(event.getString("op")), event::toString);
+        assertTrue(event.get("before") == null, event::toString);
+      }
+    }
+  }
+
+  @Test
   void restartsDuringTheSnapshotRepeatAndSkipNothing() throws Exception {
     Table table = filled(TableSpec.consensus("restarts"), LARGE);
     try (SourceWorker worker = new SourceWorker(settings("restarts"))) {
