@@ -357,7 +357,11 @@ final class WireSamples {
       case 5 ->
           new Operation.ReadChanges(
               bytes(entropy, 5), positive(entropy), positive(entropy), (int) upTo(entropy, 10_000));
-      case 6 -> new Operation.KeepChanges(natural(entropy), entropy.chance(0.5));
+      case 6 -> {
+        long millis = natural(entropy);
+        boolean isKeysOnly = entropy.chance(0.5);
+        yield new Operation.KeepChanges(millis, isKeysOnly, !isKeysOnly && millis % 2 == 1);
+      }
       case 0 -> new Operation.Get(encodedKey);
       case 1 ->
           new Operation.Put(

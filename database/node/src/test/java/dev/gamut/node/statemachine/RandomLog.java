@@ -76,11 +76,13 @@ final class RandomLog {
               id,
               new Operation.OfTransaction(
                   new TransactionRequest.Abort(request(), Outcome.Aborted.COLLISION)));
-      default ->
-          new Command(
-              1,
-              OperationId.NONE,
-              new Operation.KeepChanges(entropy.chance(0.3) ? 0 : 500, entropy.chance(0.4)));
+      default -> {
+        long millis = entropy.chance(0.3) ? 0 : 500;
+        boolean isKeysOnly = entropy.chance(0.4);
+        boolean omitsOldValues = !isKeysOnly && entropy.chance(0.4);
+        yield new Command(
+            1, OperationId.NONE, new Operation.KeepChanges(millis, isKeysOnly, omitsOldValues));
+      }
     };
   }
 

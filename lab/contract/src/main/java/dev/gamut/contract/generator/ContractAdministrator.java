@@ -76,6 +76,7 @@ final class ContractAdministrator {
       }
       if (table.current.isOrdered()
           && table.current.options().containsKey("changes")
+          && !table.current.options().containsKey("changeValues")
           && (draws.chance(0.2) || variants.chance(0.2))) {
         createIndex(TableCallHistory.GLOBAL_INDEX);
         if (table.target.hasAllVariants()) {
@@ -192,6 +193,11 @@ final class ContractAdministrator {
       if (!home.isEmpty()) {
         return home;
       }
+    }
+    // Only a table that was created with this option is certain to have no global index.
+    String values = table.current.options().get("changeValues");
+    if (values != null && variants.chance(0.5)) {
+      return Map.of("changeValues", values.equals("new") ? "old-and-new" : "new");
     }
     if (table.settings.ttlMillis() > 0) {
       return Map.of("ttl", table.current.ttlMillis() > 0 ? "never" : "3s");

@@ -94,6 +94,12 @@ public final class ContractLoadGenerator {
       if (target.hasAllVariants() && settings.hasLeaders() && draws.chance(0.4)) {
         settings = settings.with(Map.of("reads", "lease"));
       }
+      if (target.hasAllVariants()
+          && settings.options().containsKey("changes")
+          && !plan.options().containsKey("changeValues")
+          && draws.chance(0.25)) {
+        settings = settings.with(Map.of("changeValues", "new"));
+      }
       ScratchTable table =
           new ScratchTable(plan.prefix() + i, settings, verbs, target, schedule.originNanos());
       tables.put(table, new ContractAdministrator(table, draws.split()));
