@@ -47,6 +47,7 @@ final class ContractCommand extends Experiment {
           "writeQuorum",
           "sloppy",
           "conditionalOnly",
+          "reads",
           "acknowledge",
           "ttl");
 
