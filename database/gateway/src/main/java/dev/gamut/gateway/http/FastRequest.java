@@ -3,6 +3,7 @@ package dev.gamut.gateway.http;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.RequestHeadersBuilder;
+import com.linecorp.armeria.common.ResponseHeaders;
 import dev.gamut.gateway.FastResponse;
 import dev.gamut.gateway.GatewayRequest;
 import dev.gamut.gateway.GatewayRetryDetector;
@@ -116,16 +117,27 @@ final class FastRequest extends GatewayRequest {
   /// Passes to `target` the headers to send: those of `response` except its status, the default
   /// headers, and any session token, site token and receipt.
   void addHeaders(FastResponse response, BiConsumer<CharSequence, CharSequence> target) {
+    addSharedHeaders(response.headers(), target);
+    addOwnHeaders(target);
+  }
+
+  /// Passes to `target` the part of [#addHeaders] that does not depend on the request.
+  static void addSharedHeaders(
+      ResponseHeaders headers, BiConsumer<CharSequence, CharSequence> target) {
     BiConsumer<AsciiString, String> fields =
         (name, value) -> {
           if (name.byteAt(0) != ':') {
             target.accept(name, value);
           }
         };
-    response.headers().forEach(fields);
+    headers.forEach(fields);
     for (Map.Entry<AsciiString, AsciiString> field : DEFAULTS) {
       target.accept(field.getKey(), field.getValue());
     }
+  }
+
+  /// Passes to `target` the rest of [#addHeaders].
+  void addOwnHeaders(BiConsumer<CharSequence, CharSequence> target) {
     target.accept(HttpHeaderNames.DATE, date());
     String token = sessionToken;
     if (token != null) {

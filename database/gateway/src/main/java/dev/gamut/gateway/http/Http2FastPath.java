@@ -10,7 +10,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionEncoder;
@@ -47,6 +46,7 @@ final class Http2FastPath extends Http2FrameListenerDecorator {
   /// The key under which an HTTP/2 stream stores its [FastRequest].
   private final Http2Connection.PropertyKey running;
 
+  private final Http2ResponseHeaders responseHeaders = new Http2ResponseHeaders();
   private final List<Held> held = new ArrayList<>();
   private int lastStreamId;
   private boolean isBodyTimerSet;
@@ -237,9 +237,7 @@ final class Http2FastPath extends Http2FrameListenerDecorator {
       return context.newFailedFuture(new ClosedChannelException());
     }
     stream.removeProperty(running);
-    Http2Headers headers = new DefaultHttp2Headers(false);
-    headers.status(response.headers().status().codeAsText());
-    request.addHeaders(response, headers::add);
+    Http2Headers headers = responseHeaders.headers(request, response.headers());
     Http2ConnectionEncoder encoder = codec.encoder();
     int id = stream.id();
     boolean hasTrailers = !response.trailers().isEmpty();
@@ -252,8 +250,7 @@ final class Http2FastPath extends Http2FrameListenerDecorator {
       last = encoder.writeData(context, id, body, 0, !hasTrailers, context.newPromise());
     }
     if (hasTrailers) {
-      Http2Headers trailers = new DefaultHttp2Headers(false, 2);
-      response.trailers().forEach((name, value) -> trailers.add(name, value));
+      Http2Headers trailers = responseHeaders.trailers(response.trailers());
       last = encoder.writeHeaders(context, id, trailers, 0, true, context.newPromise());
     }
     if (unflushed.isEmpty()) {
