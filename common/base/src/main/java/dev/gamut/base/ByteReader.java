@@ -149,6 +149,11 @@ public final class ByteReader {
 
   public String text() throws MalformedException {
     Bytes value = bytes();
+    String text = value.toUtf8();
+    // Invalid bytes decode to the replacement character, so only such a string needs a check.
+    if (text.indexOf('\ufffd') < 0) {
+      return text;
+    }
     try {
       return StandardCharsets.UTF_8
           .newDecoder()

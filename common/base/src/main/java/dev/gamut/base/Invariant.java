@@ -45,9 +45,10 @@ public final class Invariant {
     }
   }
 
-  /// For the checks of a constructor: a wrong argument is a wrong caller.
+  /// For the checks of a constructor: a wrong argument is a wrong caller. Pass objects rather than
+  /// their strings, which would be built even if the check passes.
   @FormatMethod
-  public static void require(boolean condition, String format, Object... arguments) {
+  public static void require(boolean condition, String format, @Nullable Object... arguments) {
     if (!condition) {
       throw new IllegalArgumentException(Text.format(format, arguments));
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
 final class Utf8Test {
@@ -32,6 +33,17 @@ final class Utf8Test {
         Bytes text = Bytes.wrap(bytes);
         assertEquals(isTextForJava(bytes), Utf8.indexOfInvalid(text) < 0, text::toHex);
       }
+    }
+  }
+
+  @Test
+  void aReaderAcceptsTheReplacementCharacterButNoInvalidBytes() throws MalformedException {
+    String valid = "Zürich \ufffd";
+    assertEquals(valid, new ByteReader(new ByteWriter(16).text(valid).take()).text());
+    for (String hex : new String[] {"ff", "41c3", "c080", "eda0bd", "f4908080", "efbfbdff"}) {
+      Bytes invalid = Bytes.wrap(HexFormat.of().parseHex(hex));
+      ByteReader in = new ByteReader(new ByteWriter(16).bytes(invalid).take());
+      assertThrows(MalformedException.class, in::text, hex);
     }
   }
 

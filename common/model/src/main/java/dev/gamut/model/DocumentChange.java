@@ -114,7 +114,7 @@ public record DocumentChange(List<Step> steps, @Nullable Value initial, long ttl
       Invariant.require(
           initial == null || DocumentEditor.isObject(initial),
           "the initial document must be a JSON object: %s",
-          String.valueOf(initial));
+          initial);
     } else {
       initial = initial == null ? ZERO : initial;
       Invariant.require(

@@ -347,9 +347,7 @@ public sealed interface Call
       requireGiven(key, "key");
       requireGiven(read, "read");
       Invariant.require(
-          write == null || write instanceof SingleWrite,
-          "no write of one item: %s",
-          String.valueOf(write));
+          write == null || write instanceof SingleWrite, "no write of one item: %s", write);
       Invariant.require(
           !(read instanceof Condition.Fenced), "only writes are fenced, not what was read%s", "");
     }

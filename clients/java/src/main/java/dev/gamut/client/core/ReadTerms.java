@@ -105,7 +105,11 @@ public record ReadTerms(
 
   /// Returns whether a follower may serve the read, provided that it has the session's writes.
   public boolean includesSessionLevel() {
-    return level.rungs().stream()
-        .anyMatch(rung -> rung.kind() == Level.Kind.SESSION || rung.kind() == Level.Kind.BOUNDED);
+    for (Level.Rung rung : level.rungs()) {
+      if (rung.kind() == Level.Kind.SESSION || rung.kind() == Level.Kind.BOUNDED) {
+        return true;
+      }
+    }
+    return false;
   }
 }

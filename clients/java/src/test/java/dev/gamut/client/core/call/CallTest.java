@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -23,6 +24,7 @@ import dev.gamut.model.Receipt;
 import dev.gamut.model.Value;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -38,6 +40,18 @@ final class CallTest {
 
   private Failure failure(int index) {
     return assertInstanceOf(Reply.Failed.class, cluster.replies.get(index)).failure();
+  }
+
+  @Test
+  void aValidTransactionPartDoesNotFormatItsValue() {
+    var put = (Call.Put) put("a", Limits.VALUE_SIZE_MAX, 1);
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    assertEquals(put, Call.Part.of(put).write());
+    long before = threads.getCurrentThreadAllocatedBytes();
+    Call.Part part = Call.Part.of(put);
+    long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+    assertEquals(put, part.write());
+    assertTrue(allocated < Limits.VALUE_SIZE_MAX / 16, allocated + " bytes");
   }
 
   @Test
