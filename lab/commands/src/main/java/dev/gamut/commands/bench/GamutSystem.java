@@ -150,10 +150,13 @@ final class GamutSystem extends ClientSystem {
             ? ", with a change feed"
             : ", with a change feed without old values";
     return Text.format(
-        "three nodes of %d MiB %s class cache, every write synced, defaults; a %s table of %d"
-            + " %s%s%s%s%s",
+        "three nodes of %d MiB, %s, every write synced, defaults; a %s table of %d" + " %s%s%s%s%s",
         nodes().cluster().file().memoryMebibytes(),
-        hasClassCache() ? "with their" : "without a",
+        describeJvm(
+            processes().stream()
+                .flatMap(id -> ProcessHandle.of(id).flatMap(p -> p.info().commandLine()).stream())
+                .findFirst()
+                .orElse("")),
         spec.strategy().label(),
         partitions,
         partitions == 1 ? "partition" : "partitions",
@@ -169,11 +172,18 @@ final class GamutSystem extends ClientSystem {
         isBaseline ? ", at most " + BASELINE_KEYS_MAX + " keys, no indexes" : "");
   }
 
-  /// Returns whether the nodes started with the AOT cache, on which cold results depend.
-  private boolean hasClassCache() {
-    return processes().stream()
-        .flatMap(id -> ProcessHandle.of(id).flatMap(node -> node.info().commandLine()).stream())
-        .anyMatch(command -> command.contains("-XX:AOTCache="));
+  /// Describes the options in a node's command line on which its warm-up and peak depend.
+  static String describeJvm(String command) {
+    if (command.isEmpty()) {
+      return "unknown JVM options";
+    }
+    String compiler =
+        command.contains("-XX:TieredStopAtLevel=1")
+            ? "c1"
+            : command.contains("-XX:FreqInlineSize=") ? "limited" : "full";
+    return Text.format(
+        "%s class cache, compiler mode %s",
+        command.contains("-XX:AOTCache=") ? "with a" : "without a", compiler);
   }
 
   @Override

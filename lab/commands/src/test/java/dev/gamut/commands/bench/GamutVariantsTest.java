@@ -71,6 +71,15 @@ final class GamutVariantsTest {
   }
 
   @Test
+  void theReportStatesHowTheNodesCompile() {
+    assertEquals("without a class cache, compiler mode full", GamutSystem.describeJvm("java Main"));
+    assertEquals(
+        "with a class cache, compiler mode limited",
+        GamutSystem.describeJvm("java -XX:FreqInlineSize=80 -XX:AOTCache=node.aot Main"));
+    assertEquals("unknown JVM options", GamutSystem.describeJvm(""));
+  }
+
+  @Test
   @Tag("slow")
   @Timeout(300)
   @ExtendWith(PreparedNodes.class)
