@@ -45,6 +45,7 @@ import dev.gamut.resilience.CircuitBreaker;
 import dev.gamut.rpc.ChannelConfig;
 import dev.gamut.rpc.DeadlineQueue;
 import dev.gamut.rpc.RequestChannels;
+import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.Operation;
 import dev.gamut.world.Steps;
@@ -494,11 +495,17 @@ public final class ClientCore {
     return switch (call) {
       case Call.OfTable of -> of.table();
       case TableBoundCall(var unused, Call.OfTable of) -> of.table();
-      case Call.OfCatalog of -> of.change().table();
+      case Call.OfCatalog of -> mayCreateLocksTable(of.change()) ? null : of.change().table();
       case LockCall unused -> LocksTable.NAME;
       case Call.OfCluster unused -> null;
       case BackupCall unused -> null;
     };
+  }
+
+  private static boolean mayCreateLocksTable(CatalogChange change) {
+    return change instanceof CatalogChange.AlterTable(String table, var alteration)
+        && table.equals(LocksTable.NAME)
+        && LocksTable.isCreatedBy(alteration);
   }
 
   /// Returns the table of each part of a transaction, or an empty list for any other call.
