@@ -112,7 +112,7 @@ final class HomeSiteTest {
   void leadersReturnAndFollowAChangeWithoutFailingARequest(String acknowledge, int millis) {
     roundTripNanos = millis * MILLI;
     SimulatedApplicationClient app = start(3);
-    create("b", Map.of("home", HOME));
+    create("b", Map.of("home", HOME, "reads", "lease"));
     create(
         "a",
         acknowledge.isEmpty()
