@@ -9,8 +9,11 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.model.ChangeRecord;
 import dev.gamut.model.ChangeRecord.ItemChange;
 import dev.gamut.model.Condition;
@@ -81,6 +84,35 @@ final class ChangeValuesTest {
     assertRejected(alter("new"), remedy);
     assertRejected(
         new CatalogChange.MigrateTable(withoutOldValues(TABLE.withPartitions(2))), remedy);
+  }
+
+  /// A shorter retention is logged at most once per second, and the return of old values with it.
+  @Test
+  void anIndexThatIsCreatedBeforeOldValuesReturnHasNoOutdatedRows() {
+    cluster.create(TABLE);
+    cluster.world.runFor(5 * SECOND);
+    cluster.change(alter("new"));
+    cluster.world.runFor(SECOND / 20);
+    Map<String, String> options = Map.of("changeValues", "old-and-new", "changes", "30m");
+    cluster.change(new CatalogChange.AlterTable("t", TableAlteration.parse(options)));
+    cluster.change(CREATE_INDEX);
+    for (int i = 0; i < 100; i++) {
+      put(i);
+      cluster.world.runFor(SECOND / 50);
+    }
+    cluster.world.runFor(20 * SECOND);
+
+    Table index = cluster.catalog().indexTables(cluster.table("t")).getFirst();
+    Value row = IndexRows.value(Key.of("k").encodedKey(TABLE.partitionBy()));
+    Reply scan =
+        cluster.call(
+            new Call.Scan(
+                index.name(),
+                new ScanRange.All(),
+                PageRequest.first(1_000),
+                ReadTerms.within(10 * SECOND)));
+    List<Reply.Row> rows = assertInstanceOf(Reply.Page.class, scan, scan::toString).rows();
+    assertEquals(1, rows.stream().filter(each -> each.item().single().value().equals(row)).count());
   }
 
   @Test
