@@ -49,8 +49,8 @@ final class SteadyStateMeasurement {
     round = Duration.ofMillis(Math.clamp(items / 500, 200, 2_000));
   }
 
-  /// Requires idle nodes, and leaves them idle.
   void run() throws IOException, InterruptedException {
+    testbed.usage().awaitIdle();
     int requests = Math.min(items, REQUESTS_MAX);
     Workload gets =
         new Workload(

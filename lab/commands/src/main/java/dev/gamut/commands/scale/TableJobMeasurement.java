@@ -42,9 +42,6 @@ final class TableJobMeasurement {
       throws IOException, InterruptedException {
     testbed.createTable(table, strategy);
     load();
-    if (steps.contains(ScaleTestStep.STEADY)) {
-      new SteadyStateMeasurement(testbed, report, table, items).run();
-    }
     if (steps.contains(ScaleTestStep.COUNT)) {
       measure(ScaleTestStep.COUNT, () -> requireCount(table));
     }
@@ -58,6 +55,10 @@ final class TableJobMeasurement {
       measure(
           ScaleTestStep.CONVERT, () -> testbed.run("table", "alter", table, "--partitions", "12"));
       testbed.verify(table, items, ReadOptions.DEFAULT);
+    }
+    // Last, because it overwrites a larger share of the small table than of the large one.
+    if (steps.contains(ScaleTestStep.STEADY)) {
+      new SteadyStateMeasurement(testbed, report, table, items).run();
     }
     return microsPerItem;
   }

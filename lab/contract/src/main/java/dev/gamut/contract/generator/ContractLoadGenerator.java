@@ -96,7 +96,6 @@ public final class ContractLoadGenerator {
       }
       if (target.hasAllVariants()
           && settings.options().containsKey("changes")
-          && !plan.options().containsKey("changeValues")
           && draws.chance(0.25)) {
         settings = settings.with(Map.of("changeValues", "new"));
       }
