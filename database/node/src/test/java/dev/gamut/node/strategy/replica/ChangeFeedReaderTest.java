@@ -81,7 +81,7 @@ final class ChangeFeedReaderTest {
   }
 
   private void enable() {
-    feed.setRetention(1_000, false, Frontier.EMPTY, nextEntry(), batch);
+    feed.setRetention(1_000, false, false, Frontier.EMPTY, nextEntry(), batch);
   }
 
   private void change() {

@@ -38,7 +38,7 @@ final class FeedPositionSearchTest {
 
   private void keep(Frontier seen) {
     Store.Batch batch = new Store.Batch();
-    feed.setRetention(1_000, false, seen, entry(), batch);
+    feed.setRetention(1_000, false, false, seen, entry(), batch);
     long _ = store.write(batch);
   }
 
