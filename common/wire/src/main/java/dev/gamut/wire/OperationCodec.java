@@ -126,6 +126,7 @@ import org.jspecify.annotations.Nullable;
 ///     74  selective query         Selection · the fields of 20
 ///     75  create synchronous index  table text · IndexSpec · unique u8
 ///     76  set index state         index table · SynchronousIndex.State u8
+///     77  record new values       retention ms
 ///
 /// Only nodes send 53, 59 and 60, and only the catalog leader proposes 38, 45 and 66. Catalog
 /// changes above 64 require cluster version 1.

@@ -62,8 +62,9 @@ public final class ContractRun {
     mix = mode.mix(random);
     boolean isMaintained =
         mode != FaultMode.DAYS && mode != FaultMode.OUTDATED_DISK && random.chance(0.16);
+    // A table cannot be created with a read mode before an upgrade has ended.
     ClusterMaintenanceOperator.Kind work =
-        random.chance(0.5)
+        random.chance(0.5) || options.containsKey("reads")
             ? ClusterMaintenanceOperator.Kind.SCALING
             : ClusterMaintenanceOperator.Kind.UPGRADE;
     maintenance = isMaintained ? work : ClusterMaintenanceOperator.Kind.NONE;
