@@ -376,7 +376,12 @@ func (tx *Tx) commit(ctx context.Context) error {
 	if tx.slots = slices.Concat(writes, reads); tx.err != nil || len(tx.slots)+len(tx.ranges) == 0 {
 		return tx.err
 	}
-	err := tx.post(ctx, tx.slots, &request{session: tx.client.session, writeCount: 1})
+	r := &request{session: tx.client.session}
+	// Without an operation ID, a node validates reads without storing the outcome.
+	if len(writes) > 0 || len(tx.ranges) > 0 {
+		r.writeCount = 1
+	}
+	err := tx.post(ctx, tx.slots, r)
 	if s := tx.failedSlot(err); s != nil {
 		identify(err, s.Table, s.key())
 	} else {

@@ -251,6 +251,15 @@ class SharedTest(unittest.TestCase):
         self.assertFalse(audit([0, 0, 100, 0], error(403, "forbidden", "no privilege")))
 
     @each_client()
+    def test_a_read_only_transaction_commits_without_an_operation_id(self):
+        self.respond("/transactions", error(504, "unknown_outcome", "timed out"))
+        item, others = {"siblings": [{"document": 50, "version": "v"}]}, self.cluster.script
+        self.cluster.script = lambda call: (300, item) if "/items/" in call.path else others(call)
+        self.assertTrue(self.driver().ok("audit", table="t", keys=[key("a"), key("b")]))
+        have_id = ["Gamut-Operation-Id" in call.headers for call in self.calls("/transactions")]
+        self.assertEqual(have_id, [False, False])
+
+    @each_client()
     def test_a_session_records_the_reads_of_a_transaction_that_fails(self):
         item = {"siblings": [{"document": 1, "version": "v"}]}
         self.respond("/items/", (300, item, ("Gamut-Session", "after")))

@@ -463,7 +463,10 @@ export class Transaction {
       }
       const body = this.body(slots, (slot) => this.itemJson(slot));
       const { session, signal } = this;
-      await this.cluster.write({ method: "POST", path: PATH, headers: {}, body, session, signal });
+      const request = { method: "POST", path: PATH, headers: {}, body, session, signal };
+      // Without an operation ID, a node validates reads without storing the outcome.
+      const needsId = this.ranges.length > 0 || slots.some((slot) => slot.action);
+      await (needsId ? this.cluster.write(request) : this.cluster.read(request));
       return true;
     } catch (error) {
       const slot = isItemError(error) ? slots[error.details.item ?? -1] : undefined;

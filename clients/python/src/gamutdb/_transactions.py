@@ -422,7 +422,9 @@ class TransactionBuffer:
                 if fields:
                     self._require_fields(slot, written, fields)
             request = Request("POST", _PATH, body=body, session=self._session)
-            yield from self._cluster.write(request)
+            # Without an operation ID, a node validates reads without storing the outcome.
+            send = self._cluster.write if self._actions or self._ranges else self._cluster.send
+            yield from send(request)
             return True
         except RejectedError as error:
             if error.code != "transaction_conflict" and not (
