@@ -556,6 +556,23 @@ class PythonTest(unittest.TestCase):
             self.assertRaises(ValueError, next, each)
         self.assertRaises(gamutdb.RejectedError, next, table.query("by-n", equal=0))
 
+    def test_a_rewritten_item_precedes_puts_but_not_field_changes(self):
+        item, others = {"siblings": [{"document": 1, "version": "v"}]}, self.cluster.script
+        self.cluster.script = lambda call: (300, item) if "/items/" in call.path else others(call)
+
+        def committed_tables(first_write):
+            def body(tx):
+                tx.get("stock", "k")
+                first_write(tx)
+                tx.put("stock", "k", 2)
+
+            self.db.transaction(body)
+            return [each["table"] for each in json.loads(self.cluster.calls[-1].body)["items"]]
+
+        self.assertEqual(committed_tables(lambda tx: tx.put("t", "k", 1)), ["stock", "t"])
+        add = gamutdb.Change().add("n", 1)
+        self.assertEqual(committed_tables(lambda tx: tx.change("t", "k", add)), ["t", "stock"])
+
     def test_an_empty_ca_file_is_rejected(self):
         (self.cluster.credentials / "ca.crt").write_text("")
         self.assertRaisesRegex(ValueError, "no PEM certificate", self.connect, gamutdb.connect)

@@ -405,9 +405,20 @@ class TransactionBuffer:
             {"items": [*items.values(), *(it.json(positions) for it in self._ranges)]}
         )
 
+    def _ordered_slots(self) -> list[_Slot]:
+        """Returns the keys of the commit. The first write's partition coordinates it.
+
+        The next transaction is likely to read a rewritten item again, and would wait for its lock
+        in any other partition. Only a field change therefore stays ahead of such an item.
+        """
+        slots = list({**self._actions, **self._reads})
+        if self._actions and "change" not in self._actions[slots[0]]:
+            slots.sort(key=lambda slot: slot not in self._actions or self._reads.get(slot) is None)
+        return slots
+
     def _commit(self, retries: Retries) -> Operation[bool]:
         """Returns False if the transaction must run again."""
-        slots = list({**self._actions, **self._reads})
+        slots = self._ordered_slots()
         if not slots and not self._ranges:
             return True
         try:

@@ -1,6 +1,7 @@
 package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +16,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
+import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
@@ -83,6 +85,38 @@ final class HomeSiteTest {
     awaitLeadersIn(HOME, "a", "b", LocksTable.NAME);
     assertRoundTrips(2.2, app, put("a")); // Only this request finds the connections closed.
     assertNearTheLimit(app);
+  }
+
+  @Test
+  void consecutiveTransactionsDoNotWaitForTheItemThatTheyRewrite() {
+    SimulatedApplicationClient app = start(3);
+    create("a", Map.of("home", HOME));
+    create("b", Map.of("home", HOME, "reads", "lease"));
+    awaitLeadersIn(HOME, "a", "b");
+    Call.Put stock = put("b");
+    ThreeSites.write(app, stock);
+    cluster.world.runFor(5 * SECOND);
+    for (int i = 0; i < 4; i++) {
+      Reply read = app.await(new Call.Get("b", stock.key(), ReadTerms.within(5 * SECOND)));
+      Item item = requireNonNull(((Reply.Read) read).item());
+      Condition unchanged = new Condition.VersionIs(item.single().version());
+      List<Call.Part> parts =
+          List.of(Call.Part.of(put("a")), new Call.Part("b", stock.key(), unchanged, stock));
+      List<Double> waits = new ArrayList<>();
+      app.submit(
+          new Call.Transact(parts, WriteTerms.within(5 * SECOND)),
+          reply -> {
+            assertTrue(succeeded(reply), reply::toString);
+            long committedNanos = cluster.world.nowNanos();
+            app.submit(
+                new Call.Get("b", stock.key(), ReadTerms.within(5 * SECOND)),
+                _ ->
+                    waits.add(
+                        (cluster.world.nowNanos() - committedNanos) / (1.0 * roundTripNanos)));
+          });
+      assertTrue(cluster.holdsWithin(() -> !waits.isEmpty(), 10));
+      assertTrue(waits.getFirst() <= 0.2, waits + " round trips");
+    }
   }
 
   private void assertNearTheLimit(SimulatedApplicationClient app) {

@@ -279,17 +279,18 @@ final class TransactionCalls {
   /// Chooses the partition that coordinates a transaction, and returns the index of the
   /// transaction's part (its read or write of one key) that lies in it.
   ///
-  /// The default is the first write, which minimizes the cost of a contended key. A write to a
-  /// table with more replicas is preferred, so that the failure of one node does not block the
-  /// other partitions. A batch of writes keeps the default unless that is in a `local` table. In
-  /// that case, a replicated table in which the batch has keys coordinates it, even if it only
-  /// reads them.
+  /// The default is the first write, which minimizes the cost of a contended key. The write of an
+  /// item that was read is preferred ([#firstRewritten]), and then a write to a table with more
+  /// replicas, so that the failure of one node does not block the other partitions. A batch of
+  /// writes keeps the default unless that is in a `local` table. In that case, a replicated table
+  /// in which the batch has keys coordinates it, even if it only reads them.
   private static int selectCoordinator(Call.Transact transact, CatalogView view) {
     int home = transact.parts().indexOf(transact.home());
     boolean isLocal = spec(transact, view, home).strategy() == StrategyKind.LOCAL;
     if (transact.terms().intent().isBatch() && !isLocal) {
       return home;
     }
+    home = isLocal ? home : firstRewritten(transact, view, home);
     for (int i = 0; i < transact.parts().size(); i++) {
       TableSpec table = spec(transact, view, i);
       boolean mayDecide =
@@ -301,6 +302,24 @@ final class TransactionCalls {
       }
     }
     return home;
+  }
+
+  /// Returns the first part that writes an item which the transaction has read, or `first` if that
+  /// is a field change or there is none. The next transaction is likely to read the item again, and
+  /// would wait for its lock in any partition but the coordinator's.
+  private static int firstRewritten(Call.Transact transact, CatalogView view, int first) {
+    if (transact.parts().get(first).write() instanceof Call.Update) {
+      return first;
+    }
+    for (int i = first; i < transact.parts().size(); i++) {
+      Call.Part part = transact.parts().get(i);
+      if (part.write() != null
+          && part.read() instanceof Condition.VersionIs
+          && spec(transact, view, i).strategy() != StrategyKind.LOCAL) {
+        return i;
+      }
+    }
+    return first;
   }
 
   private static TableSpec spec(Call.Transact transact, CatalogView view, int part) {
