@@ -14,6 +14,7 @@ import dev.gamut.server.config.SiteLinksFile;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -89,7 +90,7 @@ final class DistantLatencyTest {
   }
 
   private static void useRedis(int port, int commands) throws IOException {
-    try (Socket socket = new Socket("127.0.0.1", port)) {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       var replies = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
       for (int i = 0; i < commands; i++) {
         socket.getOutputStream().write("SET k v\r\n".getBytes(UTF_8));
