@@ -49,7 +49,7 @@ public final class TableOptions {
   public static final TableOption<String> HOME =
       new TableOption<>(
           "home",
-          ValueType.TEXT,
+          ValueType.text(TableOptions::requireSite),
           "SITE",
           "none",
           "The home site, or none. The table's leaders, and those of its global indexes, are in"
@@ -323,6 +323,11 @@ public final class TableOptions {
       }
     }
     return fields;
+  }
+
+  private static String requireSite(String name) {
+    Invariant.require(!name.isBlank(), "'%s' is not a site; specify none to remove it", name);
+    return name;
   }
 
   private static String constant(String label) {

@@ -53,7 +53,7 @@ public record AwayLeaders(Table table, String cause, SortedMap<PartitionId, Node
     NodeStatus status = facts.status(leader);
     NodeReport report = status == null ? null : NodeReport.of(status);
     if (report != null && report.isChosenLeader(partition.descriptor().id())) {
-      return leader + " was chosen with `gamut failover`";
+      return leader + " was chosen with `gamut failover`; fail over to the home site to undo that";
     }
     List<NodeId> replicas =
         partition.descriptor().replicas().stream().filter(home::contains).toList();

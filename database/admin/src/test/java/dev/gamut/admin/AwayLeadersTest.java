@@ -65,7 +65,9 @@ final class AwayLeadersTest {
     figures.put(NodeStatus.linkDownFigure(new NodeId(1)), 1L);
     assertEquals("n1 has no connection to n2", cause("s1"));
     figures.put(NodeStatus.chosenLeaderFigure(PARTITION), 1L);
-    assertEquals("n2 was chosen with `gamut failover`", cause("s1"));
+    assertEquals(
+        "n2 was chosen with `gamut failover`; fail over to the home site to undo that",
+        cause("s1"));
   }
 
   private String cause(String home) {

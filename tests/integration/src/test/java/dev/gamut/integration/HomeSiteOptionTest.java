@@ -31,6 +31,7 @@ final class HomeSiteOptionTest {
   void theLocksGetAHomeBeforeTheFirstOne(EmbeddedCluster cluster, Gamut gamut) throws Exception {
     String uri = "http://" + cluster.httpAddresses().getFirst() + "/v1/tables/" + LocksTable.NAME;
     assertError(400, "invalid_request", send("PATCH", uri, "{\"home\": \"mars\"}"));
+    assertError(400, "invalid_request", send("PATCH", uri, "{\"home\": \"\"}"));
     assertEquals(200, send("PATCH", uri, "{\"home\": \"us\"}").statusCode());
     assertEquals("us", TableOptions.HOME.of(gamut.table(LocksTable.NAME).spec()));
     assertTrue(gamut.locks().isEmpty());
@@ -42,6 +43,7 @@ final class HomeSiteOptionTest {
     GamutException rejected =
         assertThrows(GamutException.class, () -> table.alter(spec -> spec.withHome("mars")));
     assertTrue(String.valueOf(rejected.getMessage()).contains("the sites are eu, us"));
+    assertThrows(IllegalArgumentException.class, () -> table.spec().withHome(""));
     table.alter(spec -> spec.withHome("us"));
     assertEquals("us", TableOptions.HOME.of(table.spec()));
     assertTrue(table.put("k", "v").isApplied());

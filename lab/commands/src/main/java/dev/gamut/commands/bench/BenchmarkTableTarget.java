@@ -72,6 +72,9 @@ public final class BenchmarkTableTarget implements MixedLoadRunner.Target, AutoC
   private final List<Key> keys = new ArrayList<>();
   private boolean isFilled;
 
+  /// The message of the latest write that failed.
+  private volatile String writeFailure = "";
+
   public BenchmarkTableTarget(TcpClient client, Table table, Items items, long timeoutNanos) {
     this.client = client;
     this.table = table;
@@ -121,6 +124,9 @@ public final class BenchmarkTableTarget implements MixedLoadRunner.Target, AutoC
 
   /// That a condition does not hold is no error where there has to be one.
   private String writeError(Reply reply) {
+    if (reply instanceof Reply.Failed(var failure)) {
+      writeFailure = failure.message();
+    }
     boolean isDecided =
         table.spec().quorums().conditionalOnly()
             && reply instanceof Reply.Written(Outcome.Rejected _, _);
@@ -175,7 +181,8 @@ public final class BenchmarkTableTarget implements MixedLoadRunner.Target, AutoC
     }
     if (!wrong.isEmpty()) {
       throw CommandException.unavailable(
-          "cannot write the benchmark items: " + wrong, "See `gamut status`.");
+          "cannot write the benchmark items: " + (writeFailure.isEmpty() ? wrong : writeFailure),
+          "Specify a table that accepts them, and see `gamut status`.");
     }
     isFilled = true;
   }

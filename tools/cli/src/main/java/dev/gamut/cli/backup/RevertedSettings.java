@@ -23,7 +23,7 @@ final class RevertedSettings {
     List<String> notes = new ArrayList<>();
     String options = differences(restored.named(name), previous.spec());
     if (!options.isEmpty()) {
-      notes.add(Text.format("table %s gets the options of the backup: %s", name, options));
+      notes.add(Text.format("the restore changes options of table %s: %s", name, options));
     }
     for (SavedIndex index : BackupSnapshotDescriber.indexes(catalog, catalog, previous)) {
       // A unique index is missing only if the operator has skipped it.

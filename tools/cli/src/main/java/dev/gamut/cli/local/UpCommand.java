@@ -212,6 +212,7 @@ public final class UpCommand implements Callable<Integer> {
   }
 
   private void checkOptions() {
+    var _ = CompilerMode.FULL.unlessSetIn(System.getenv());
     requireInRange("--nodes", count, 1, NODES_MAX);
     requireInRange("--loops", loops, 1, NodeConfig.LOOPS_MAX);
     requireInRange("--memory", memoryMebibytes, NodeConfig.MEMORY_MEBIBYTES_MIN, MEMORY_MAX);

@@ -19,6 +19,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.RebuildSafety;
 import dev.gamut.model.Table;
+import dev.gamut.model.internal.HomeSite;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -204,6 +205,9 @@ abstract class ReplicaCommand extends DataCommand.OfTable {
         requireNoDrain(table, catalog.member(to), handingOff.getFirst());
         requireResponding(client, to, handingOff.getFirst());
       }
+      if (!cancel) {
+        warnOfReturn(HomeSite.of(table.spec(), catalog.members()), chosen, from, to);
+      }
       Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("table", tableName);
       fields.put("from", from.toString());
@@ -217,6 +221,21 @@ abstract class ReplicaCommand extends DataCommand.OfTable {
                   : move(client, one, from, to),
           fields,
           isDone -> words(chosen.size(), isDone, from, to));
+    }
+
+    /// Warns if the move takes a partition's only replica out of the table's home site.
+    private void warnOfReturn(
+        HomeSite home, List<PartitionDescriptor> chosen, NodeId from, NodeId to) {
+      if (!home.contains(to)
+          && chosen.stream()
+              .map(each -> each.replicas().stream().filter(home::contains).toList())
+              .anyMatch(List.of(from)::equals)) {
+        output.progress(
+            Text.format(
+                "warning: the cluster will move replicas back to the home site %s. To prevent"
+                    + " that, run: gamut table alter %s --home none",
+                home.name(), tableName));
+      }
     }
 
     /// Returns the partitions whose destination is withdrawing, and may have the only copy of a

@@ -261,7 +261,7 @@ final class RestoreTest {
       String err = small.run("restore", backups, "wide", "--replace").err();
 
       assertTrue(err.contains("adapted to this cluster: replicas 1 instead of 3"), err);
-      assertFalse(err.contains("gets the options"), err);
+      assertFalse(err.contains("changes options"), err);
     }
   }
 

@@ -87,6 +87,17 @@ final class CanceledMoveTest {
     }
   }
 
+  @Test
+  void aMoveOutOfTheHomeSiteWarnsThatItWillBeUndone() throws Exception {
+    EmbeddedConfig config = EmbeddedConfig.inMemory().withNodes(2).withSites("eu", "us");
+    try (EmbeddedCluster cluster = Gamut.embedded(config)) {
+      assertEquals(0, run(cluster, "table create t --partitions 1 -N 1 --home eu").exit());
+      Run moved = run(cluster, "table move t --from n1 --to n2");
+      assertEquals(0, moved.exit(), moved.err());
+      assertTrue(moved.err().contains("back to the home site eu"), moved.err());
+    }
+  }
+
   private static boolean isWithdrawing(EmbeddedCluster cluster) {
     Move move = partition(cluster).peers().move();
     return move != null && move.stage() == Move.Stage.WITHDRAWING;
