@@ -1,13 +1,18 @@
 package dev.gamut.model.lock;
 
+import dev.gamut.model.Catalog;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
+import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
+import dev.gamut.model.TableOption;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.internal.SystemTables;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// The table that holds the locks of a cluster. It is made when the first of them is asked for, has
 /// one partition, so that one log counts all fencing tokens, and stays.
@@ -17,6 +22,9 @@ public final class LocksTable {
 
   /// Origins from this one on are granted only after a restore, which uses the time of day.
   private static final long RESTORED_ORIGIN_MIN = 1_000_000_000_000L;
+
+  private static final List<TableOption<String>> OPTIONS =
+      List.of(TableOptions.HOME, TableOptions.READS);
 
   private LocksTable() {}
 
@@ -39,8 +47,20 @@ public final class LocksTable {
 
   /// Returns whether an alteration creates this table if no lock has been requested yet.
   public static boolean isCreatedBy(TableAlteration change) {
-    return change.options().containsKey(TableOptions.HOME.name())
-        || change.options().containsKey(TableOptions.READS.name());
+    return OPTIONS.stream().map(TableOption::name).anyMatch(change.options()::containsKey);
+  }
+
+  /// Returns the home site and the read mode of this table by option name, if they are set.
+  public static Map<String, String> options(Catalog catalog) {
+    Table table = catalog.table(NAME);
+    Map<String, String> options = new TreeMap<>();
+    for (TableOption<String> option : OPTIONS) {
+      String value = table == null ? null : option.of(table.spec());
+      if (value != null) {
+        options.put(option.name(), value);
+      }
+    }
+    return options;
   }
 
   public static boolean isIt(

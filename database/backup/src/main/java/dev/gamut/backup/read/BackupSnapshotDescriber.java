@@ -22,6 +22,7 @@ import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
 import dev.gamut.model.internal.TableState;
+import dev.gamut.model.lock.LocksTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +60,9 @@ public final class BackupSnapshotDescriber {
         allMissing,
         tables,
         isOfCluster ? flags : List.of(),
-        users);
+        users,
+        isOfCluster ? LocksTable.options(catalog) : Map.of(),
+        null);
   }
 
   private static List<Manifest.SavedUser> users(ClusterClient calls, List<String> missing)

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// @param numbers the cluster's counters of table ids and client ids
 /// @param otherMissing what could not be read apart from tables, such as the users
 /// @param flags, users as in the catalog; empty in a backup of named tables
+/// @param lockOptions the options `home` and `reads` of the locks' table, if they are set; empty in
+///   a backup of named tables
 /// @param link null unless restore points build on this backup
 public record Manifest(
     ClusterLineage lineage,
@@ -37,6 +39,7 @@ public record Manifest(
     List<TableBackup> tables,
     List<SavedFlag> flags,
     List<SavedUser> users,
+    Map<String, String> lockOptions,
     @Nullable ArchiveLink link) {
 
   /// The flag that is set while `gamut restore --cluster` is unfinished.
@@ -55,9 +58,10 @@ public record Manifest(
             .filter(flag -> !flag.name().startsWith(ClusterLineage.INSTANCE_PREFIX))
             .toList();
     users = List.copyOf(users);
+    lockOptions = Collections.unmodifiableMap(new TreeMap<>(lockOptions));
   }
 
-  /// Creates a manifest on which no restore point builds.
+  /// Creates a manifest without options for the locks, on which no restore point builds.
   public Manifest(
       ClusterLineage lineage,
       String release,
@@ -78,6 +82,7 @@ public record Manifest(
         tables,
         flags,
         users,
+        Map.of(),
         null);
   }
 
@@ -92,6 +97,7 @@ public record Manifest(
         other,
         flags,
         users,
+        lockOptions,
         link);
   }
 
@@ -106,6 +112,7 @@ public record Manifest(
         tables,
         flags,
         users,
+        lockOptions,
         other);
   }
 
@@ -404,6 +411,7 @@ public record Manifest(
         outlines,
         List.of(),
         List.of(),
+        Map.of(),
         link);
   }
 

@@ -93,6 +93,8 @@ public final class ManifestCodec {
         manifest.flags().stream().map(ManifestCodec::flagFields).toList(),
         "users",
         manifest.users().stream().map(ManifestCodec::userFields).toList(),
+        "locks",
+        manifest.lockOptions().isEmpty() ? JsonFields.NONE : manifest.lockOptions(),
         "archive",
         link == null
             ? JsonFields.NONE
@@ -233,6 +235,8 @@ public final class ManifestCodec {
       tables.add(table(table));
     }
     JsonNode numbers = root.path("numbers");
+    Map<String, String> lockOptions = new TreeMap<>();
+    root.path("locks").forEachEntry((name, value) -> lockOptions.put(name, value.asString()));
     return new Manifest(
         ClusterLineage.decode(
             text(root, "cluster"), root.path("instance").asString(""), root.path("lineage")),
@@ -244,6 +248,7 @@ public final class ManifestCodec {
         tables,
         flags(root),
         list(root, "users", ManifestCodec::user),
+        lockOptions,
         link(root.path("archive")));
   }
 

@@ -14,11 +14,15 @@ import dev.gamut.client.core.ScanRange;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Flag;
 import dev.gamut.model.FollowedTables;
+import dev.gamut.model.Member;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.Right;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableAlteration;
+import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.User;
+import dev.gamut.model.lock.LocksTable;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.SetUser;
 import dev.gamut.wire.RestoreStep;
@@ -26,6 +30,7 @@ import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Restores a whole backup into an empty cluster: the tables and flags first, and the users last,
@@ -109,6 +114,7 @@ public final class ClusterRestore {
     Catalog published = calls.catalog();
     if (isMarked(published)) {
       calls.change(new CatalogChange.SetFlag(lineage));
+      restoreLockOptions(published);
       restoreUsers();
       calls.change(new CatalogChange.RemoveFlag(marker.name()));
     } else if (!has(published, lineage)) {
@@ -195,6 +201,19 @@ public final class ClusterRestore {
         calls.change(
             new CatalogChange.SetFlag(new Flag(saved.name(), saved.share(), saved.value(), 0)));
       }
+    }
+  }
+
+  /// Omits a home site that this cluster does not have, as for other tables.
+  private void restoreLockOptions(Catalog catalog) throws InterruptedException {
+    SortedMap<String, String> options = new TreeMap<>(manifest.lockOptions());
+    String home = options.get(TableOptions.HOME.name());
+    if (home != null && !Member.sites(catalog.replicaNodes()).containsKey(home)) {
+      options.remove(TableOptions.HOME.name());
+      run.note("the locks have no home site, because this cluster has no site " + home);
+    }
+    if (!options.isEmpty()) {
+      calls.change(new CatalogChange.AlterTable(LocksTable.NAME, new TableAlteration(options)));
     }
   }
 

@@ -251,11 +251,16 @@ public final class RestoreRun {
       calls.take(new RestoreStep.Stage(fitted, before(saved, spec, fitted), source(saved)));
     }
     Table staged = find(calls.catalog(), name, saved);
-    List<String> differences = TableFit.differences(spec, staged.spec());
+    noteAdaptation(name, spec, staged.spec());
+    return staged.id();
+  }
+
+  /// Notes the options in which a table that was fitted to this cluster differs from its backup.
+  public void noteAdaptation(String name, TableSpec saved, TableSpec fitted) {
+    List<String> differences = TableFit.differences(saved, fitted);
     if (!differences.isEmpty()) {
       note("table " + name + " is adapted to this cluster: " + String.join(", ", differences));
     }
-    return staged.id();
   }
 
   private Table find(Catalog catalog, String name, TableBackup saved) {

@@ -52,6 +52,8 @@ record RestoreReport(
       long then = countSaved(chunks, target.getValue());
       Map<String, Object> count =
           JsonFields.of("table", name, "exists", current != null, "itemsThen", then);
+      TableSpec saved = target.getValue().spec();
+      run.noteAdaptation(name, saved, TableFit.fit(saved, catalog.replicaNodes()));
       String now = "no table";
       if (current != null) {
         OptionalLong items = countCurrent(client, current, run);

@@ -30,6 +30,7 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.model.lock.LocksTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -249,6 +250,28 @@ final class RestoreTest {
     String err = on.run("restore", backups, "ledger", "--replace").err();
 
     assertTrue(err.contains("of the backup: when too few continue instead of reject\n"), err);
+  }
+
+  @Test
+  void theLocksRetainTheirOptionsIfTheNewClusterHasTheSite() {
+    EmbeddedConfig config = EmbeddedConfig.inMemory().withNodes(1);
+    try (RestoreFixture lost = new RestoreFixture(config.withSites("eu"))) {
+      lost.run("table", "create", "t", "--home", "eu");
+      lost.run("table", "alter", LocksTable.NAME, "--home", "eu", "--reads", "lease");
+      lost.run("backup", backups);
+    }
+    try (RestoreFixture same = new RestoreFixture(config.withSites("eu"))) {
+      same.run("restore", backups, "--cluster");
+      assertEquals(
+          Map.of("home", "eu", "reads", "lease"), LocksTable.options(same.client().catalog()));
+    }
+    try (RestoreFixture other = new RestoreFixture(config.withSites("us"))) {
+      String planned = other.run("restore", backups, "t", "--dry-run").err();
+      assertTrue(planned.contains("home unset instead of eu"), planned);
+      String err = other.run("restore", backups, "--cluster").err();
+      assertTrue(err.contains("this cluster has no site eu"), err);
+      assertEquals(Map.of("reads", "lease"), LocksTable.options(other.client().catalog()));
+    }
   }
 
   @Test
