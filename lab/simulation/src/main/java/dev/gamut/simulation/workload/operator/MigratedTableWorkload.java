@@ -1,5 +1,6 @@
 package dev.gamut.simulation.workload.operator;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.FormatMethod;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.RandomSource;
@@ -14,6 +15,7 @@ import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
+import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Context;
 import dev.gamut.model.Item;
 import dev.gamut.model.ItemConversion;
@@ -61,6 +63,9 @@ public final class MigratedTableWorkload {
   /// The tables for which a multi-leader definition has been drawn.
   private final Set<String> multiLeaderTables = new HashSet<>();
 
+  /// Whether one of those had last-writer-wins.
+  private boolean hasLastWriterWinsSites;
+
   private int keyCount;
   private @Nullable String fault;
 
@@ -74,6 +79,10 @@ public final class MigratedTableWorkload {
 
     /// Whether the last write was retried, so that its version can be any attempt's (guarantee 2).
     boolean wasRepeated;
+
+    /// The values of puts that were retried after their acknowledgment. Under last-writer-wins,
+    /// such a put can take the time of its retry in another site, and win again (guarantee 2).
+    final Set<Value> retriedLater = new HashSet<>();
   }
 
   public MigratedTableWorkload(SimulatedWorld world, RunParameters shape) {
@@ -123,6 +132,7 @@ public final class MigratedTableWorkload {
     }
     if (kind.strategy().isOfSites()) {
       multiLeaderTables.add(name);
+      hasLastWriterWinsSites |= kind.quorums().conflict() == ConflictPolicy.LAST_WRITER_WINS;
     }
     kind = name.equals(VALUES) ? kind.withChanges(Duration.ofDays(1)) : kind;
     return partitioned(kind, entropy);
@@ -222,8 +232,9 @@ public final class MigratedTableWorkload {
       return reply;
     }
 
-    /// Sends an earlier write again, which must change nothing.
-    final void repeat() {
+    /// Sometimes sends an earlier write again, and returns it; otherwise returns null.
+    @CanIgnoreReturnValue
+    final @Nullable Call repeat() {
       Sent earlier = expired != null && !expiresEarly && entropy.chance(0.5) ? expired : sent;
       if (earlier != null && entropy.chance(0.2)) {
         sent = null;
@@ -234,7 +245,9 @@ public final class MigratedTableWorkload {
                 && why.reason() == Failure.Reason.OPERATION_ID_REUSED),
             "a retry of %s was taken for another write",
             earlier.write());
+        return earlier.write();
       }
+      return null;
     }
 
     static boolean isDone(Reply reply) {
@@ -316,7 +329,9 @@ public final class MigratedTableWorkload {
 
     @Override
     void next() {
-      repeat();
+      if (repeat() instanceof Call.Put put && hasLastWriterWinsSites) {
+        held.retriedLater.add(put.value());
+      }
       if (!(get(VALUES, key) instanceof Reply.Read(Item item, _))) {
         return;
       }
@@ -433,7 +448,8 @@ public final class MigratedTableWorkload {
       boolean isRight =
           hasSiblings
               ? found.containsAll(values(new Item(last.values, Frontier.EMPTY)))
-              : isAsExpected(last, item);
+              : isAsExpected(last, item)
+                  || (found.size() == 1 && last.retriedLater.containsAll(found));
       check(isRight, "in the end %s holds %s instead of %s", of, found, last.values);
       return true;
     }
