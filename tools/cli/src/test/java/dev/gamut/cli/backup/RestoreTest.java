@@ -249,7 +249,7 @@ final class RestoreTest {
 
     String err = on.run("restore", backups, "ledger", "--replace").err();
 
-    assertTrue(err.contains("of the backup: when too few continue instead of reject\n"), err);
+    assertTrue(err.contains("of table ledger: when too few continue instead of reject\n"), err);
   }
 
   @Test
