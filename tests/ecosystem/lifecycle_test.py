@@ -56,6 +56,8 @@ READS = {
     "Consumer.run": lambda db: db.consumer("c").run("letters", print),
     "Table.count": lambda db: db.table("letters").count(),
     "Table.create_index": lambda db: db.table("letters").create_index("by-n", "n", exist_ok=True),
+    "Table.index_duplicates": lambda db: db.table("users").index_duplicates("by-n"),
+    "Table.wait_for_index": lambda db: db.table("users").wait_for_index("by-n"),
     "Table.indexes": lambda db: db.table("letters").indexes(),
     "Table.query_count": lambda db: db.table("letters").query_count("by-n", equal=1),
     "Table.query_page": lambda db: db.table("letters").query_page("by-n", equal=1),
@@ -65,6 +67,9 @@ READS = {
     "Table.read_changes": lambda db: db.table("letters").read_changes("start", wait=60),
     "Transaction.get": lambda db: db.transaction(lambda tx: tx.get("letters", "a")),
     "Transaction.get_many": lambda db: db.transaction(lambda tx: tx.get_many("letters", ["a"])),
+    "Transaction.scan": lambda db: db.transaction(STEPS["Transaction.scan"]),
+    "Transaction.query": lambda db: db.transaction(STEPS["Transaction.query"]),
+    "Transaction.delete_range": lambda db: db.transaction(STEPS["Transaction.delete_range"]),
     **{name: lambda db, start=start: advance(start(db)) for name, start in ITERATORS.items()},
 }
 WRITES = {
@@ -83,6 +88,9 @@ CALLS = READS | WRITES
 STEPS = {
     "Transaction.get": lambda tx: tx.get("letters", "a"),
     "Transaction.get_many": lambda tx: tx.get_many("letters", ["a"]),
+    "Transaction.scan": lambda tx: tx.scan("letters", within="a"),
+    "Transaction.query": lambda tx: tx.query("users", "by-n", equal=1),
+    "Transaction.delete_range": lambda tx: tx.delete_range("scratch", within="absent"),
     "Transaction.put": lambda tx: tx.put("scratch", "k", 1),
     "Transaction.delete": lambda tx: tx.delete("scratch", "k"),
     "Transaction.change": lambda tx: tx.change("scratch", "d", Change().set("n", 1)),

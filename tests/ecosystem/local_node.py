@@ -24,10 +24,11 @@ def main(command):
         try:
             gamut(f"up --nodes 1 --port {port}")
             with gamutdb.connect(address, timeout=60) as db, db.lock("setup", lease=60):
-                # Tests write to "scratch", and only read "letters".
+                # Tests write to "scratch", and only read "letters" and "users".
                 db.create_table("scratch", partitions=1)
                 letters = db.create_table("letters", partitions=1, changes="1h")
                 gamut("index create letters by-n --field n")
+                db.create_table("users", partitions=1).create_index("by-n", "n", unique=True)
                 for key in "abc":
                     letters.put(key, {"n": 1})
             return subprocess.run(command).returncode

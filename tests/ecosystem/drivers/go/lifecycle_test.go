@@ -81,6 +81,27 @@ var reads = map[string]blockingCall{
 	"Table.QueryCount": func(ctx context.Context, db *gamutdb.Client) error {
 		return errorOf(db.Table("letters").QueryCount(ctx, "by-n", isOne))
 	},
+	"Table.WaitForIndex": func(ctx context.Context, db *gamutdb.Client) error {
+		return db.Table("users").WaitForIndex(ctx, "by-n", nil)
+	},
+	"Table.IndexDuplicates": func(ctx context.Context, db *gamutdb.Client) error {
+		return consume(db.Table("users").IndexDuplicates(ctx, "by-n"), func() {})
+	},
+	"Tx.Scan": func(ctx context.Context, db *gamutdb.Client) error {
+		return db.Transact(context.Background(), func(tx *gamutdb.Tx) error {
+			return errorOf(tx.Scan(ctx, db.Table("letters"), gamutdb.Within("a", "")))
+		})
+	},
+	"Tx.Query": func(ctx context.Context, db *gamutdb.Client) error {
+		return db.Transact(context.Background(), func(tx *gamutdb.Tx) error {
+			return errorOf(tx.Query(ctx, db.Table("users"), "by-n", isOne))
+		})
+	},
+	"Tx.DeleteRange": func(ctx context.Context, db *gamutdb.Client) error {
+		return db.Transact(context.Background(), func(tx *gamutdb.Tx) error {
+			return errorOf(tx.DeleteRange(ctx, db.Table("scratch"), gamutdb.Within("absent", "")))
+		})
+	},
 	"Tx.GetMany": func(ctx context.Context, db *gamutdb.Client) error {
 		return db.Transact(context.Background(), func(tx *gamutdb.Tx) error {
 			return errorOf(tx.GetMany(ctx, db.Table("letters"), []gamutdb.Key{keyA, gamutdb.K("b")}))
@@ -123,6 +144,9 @@ var writes = map[string]blockingCall{
 	},
 	"Table.CreateIndex": func(ctx context.Context, db *gamutdb.Client) error {
 		return db.Table(spareTable(false)).CreateIndex(ctx, byN)
+	},
+	"Table.StartIndex": func(ctx context.Context, db *gamutdb.Client) error {
+		return db.Table(spareTable(false)).StartIndex(ctx, byN)
 	},
 	"Table.DropIndex": func(ctx context.Context, db *gamutdb.Client) error {
 		return db.Table(spareTable(true)).DropIndex(ctx, byN.Name)

@@ -12,6 +12,7 @@ const ADDRESS = process.env.GAMUT_ADDRESS;
 const LEASE = { leaseMs: 600_000 };
 const direct = connect(ADDRESS, { timeoutMs: 60_000 });
 const [letters, scratch] = [direct.table("letters"), direct.table("scratch")];
+const users = direct.table("users");
 const change = new Change({}).set("n", 1);
 
 const ITERATORS = {
@@ -33,6 +34,8 @@ const READS = {
   "Table.queryPage": (db, signal) => db.table("letters").queryPage("by-n", { equal: 1, signal }),
   "Table.queryCount": (db, signal) => db.table("letters").queryCount("by-n", { equal: 1, signal }),
   "Table.indexes": (db, signal) => db.table("letters").indexes({ signal }),
+  "Table.indexDuplicates": (db, signal) => db.table("users").indexDuplicates("by-n", { signal }),
+  "Table.waitForIndex": (db, signal) => db.table("users").waitForIndex("by-n", { signal }),
   "Table.readChanges": (db, signal) => db.table("letters").readChanges("start", { signal }),
   "Table.scan": (db, signal) => ITERATORS["Table.scan"](db, signal).next(),
   "Table.query": (db, signal) => ITERATORS["Table.query"](db, signal).next(),
@@ -40,6 +43,10 @@ const READS = {
   "Transaction.get": (db, signal) => db.transaction((tx) => tx.get(letters, "a"), { signal }),
   "Transaction.getMany": (db, signal) =>
     db.transaction((tx) => tx.getMany(letters, ["a"], { signal })),
+  "Transaction.scan": (db, signal) => db.transaction(STEPS["Transaction.scan"], { signal }),
+  "Transaction.query": (db, signal) => db.transaction(STEPS["Transaction.query"], { signal }),
+  "Transaction.deleteRange": (db, signal) =>
+    db.transaction(STEPS["Transaction.deleteRange"], { signal }),
 };
 const WRITES = {
   "Client.transaction": (db, signal) => db.transaction((tx) => tx.put(scratch, "k", 1), { signal }),
@@ -56,6 +63,9 @@ const WRITES = {
 };
 const STEPS = {
   "Transaction.get": (tx) => tx.get(letters, "a"),
+  "Transaction.scan": (tx) => tx.scan(letters, { within: "a" }),
+  "Transaction.query": (tx) => tx.query(users, "by-n", { equal: 1 }),
+  "Transaction.deleteRange": (tx) => tx.deleteRange(scratch, { within: "absent" }),
   "Transaction.put": (tx) => tx.put(scratch, "k", 1),
   "Transaction.delete": (tx) => tx.delete(scratch, "k"),
   "Transaction.change": (tx) => tx.change(scratch, "d", change),
