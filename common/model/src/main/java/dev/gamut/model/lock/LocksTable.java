@@ -47,7 +47,7 @@ public final class LocksTable {
 
   /// Returns whether an alteration creates this table if no lock has been requested yet.
   public static boolean isCreatedBy(TableAlteration change) {
-    return OPTIONS.stream().map(TableOption::name).anyMatch(change.options()::containsKey);
+    return OPTIONS.stream().anyMatch(option -> change.options().containsKey(option.name()));
   }
 
   /// Returns the home site and the read mode of this table by option name, if they are set.
