@@ -71,6 +71,11 @@ final class TestReplica {
   final ArrayList<Entry> durable = new ArrayList<>();
   boolean installing;
   boolean behind;
+
+  /// The transfer that began while the last chunk of the previous one was being written, or 0. Raft
+  /// never acknowledges the previous one, so this one need not be newer.
+  private long supersedingId;
+
   @Nullable SnapshotPoint givenUp;
 
   /// What it had before it lost its log, terms by index: its acknowledgement may still be counted.
@@ -329,7 +334,10 @@ final class TestReplica {
   private void install(InstallChunk install) {
     if (install.chunk() == 0) {
       Invariant.check(
-          installing || behind || install.point().index() > applied.size(),
+          installing
+              || behind
+              || install.snapshotId() == supersedingId
+              || install.point().index() > applied.size(),
           "%s has applied %d entries, and takes a snapshot of %d",
           id,
           applied.size(),
@@ -354,6 +362,7 @@ final class TestReplica {
       behind |= install.point().leavesBehind(install.givenUp());
     }
     step(new ChunkInstalled(install.snapshotId(), install.chunk()));
+    supersedingId = install.last() && raft().isInstalling() ? install.snapshotId() + 1 : 0;
   }
 
   HybridTime lastTime() {
