@@ -241,7 +241,7 @@ public final class TableStateMachine implements StateMachine {
   }
 
   /// Returns whether the feed records a write without regard to the item that it replaces. A delete
-  /// still reads the item, because it is no change if the item does not exist.
+  /// still reads the item, because a missing item produces no change.
   private boolean isBlindForFeed(Operation.Write write) {
     return changes.omitsOldValues()
         && write instanceof Operation.Put

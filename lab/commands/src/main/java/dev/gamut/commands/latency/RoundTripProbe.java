@@ -261,7 +261,7 @@ final class RoundTripProbe implements AutoCloseable {
     throw Replies.unexpected(reply);
   }
 
-  /// Waits for a write even if the thread is interrupted. An unsatisfied condition is no error.
+  /// Waits for a write even if the thread is interrupted. Ignores an unsatisfied condition.
   private void write(Call call) {
     Reply reply = client.submit(call).join();
     if (!(reply instanceof Reply.Written(Outcome outcome, _))) {
