@@ -140,9 +140,12 @@ class WireDriver:
         reject_if(wait_for(f"the index {index}", final_state) == ("conflicts",), "index_conflicts")
 
     def index_duplicates(self, table, index):
-        return list(
-            chain.from_iterable(self.duplicate_pages(table, index, random.choice([None, 1])))
+        whole, paged = (
+            list(chain.from_iterable(self.duplicate_pages(table, index, limit)))
+            for limit in (None, 1)
         )
+        assert paged == whole, (paged, whole)
+        return whole
 
     def scan(self, limit=None, **options):
         return list(islice(chain.from_iterable(self.read_range(limit=limit, **options)), limit))

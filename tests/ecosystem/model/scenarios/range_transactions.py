@@ -89,7 +89,7 @@ def each_range_option(g):
         *({"op": "scan", **bounds} for bounds in KEY_RANGES),
         *(index_range(g, bounds) for bounds in INDEX_RANGES),
     ):
-        for chosen in ({}, options):
+        for chosen in ({}, options, {"select": [["other", 0], "n"]}):
             read = {"table": table, **source, **chosen}
             whole = {"op": "get_many", "table": table, "keys": results(g, **read)}
             g.call("transaction", steps=[read, whole, read])

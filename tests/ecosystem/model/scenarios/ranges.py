@@ -113,7 +113,8 @@ def resume_feed(g):
 @scenario()
 def read_feed_without_old_values(g):
     table, options = g.table("new-values"), {"partitions": 1, "changes": "1d"}
-    g.observe("create_table", table=table, options=options | {"changeValues": "new"})
+    options |= {"changeValues": "new", "reads": "lease", "home": "none"}
+    g.call("create_table", table=table, options=options)
     key = g.new_key()
     for _ in range(2):
         g.call("put", table=table, key=key, value=g.value())

@@ -36,6 +36,9 @@ record SynchronousIndexCalls(Request call, Table table) {
       call.either(() -> done(() -> open(waits ? Request.PATIENCE : Duration.ZERO)))
           .or(waits, () -> done(() -> openTwice(fields)))
           .run();
+      if (waits) {
+        openTwice(fields);
+      }
     } catch (GamutException.BadRequestException e) {
       if (!String.valueOf(e.getMessage()).contains("is not ready, because")) {
         throw e;
