@@ -27,6 +27,12 @@ public interface ContractTarget {
     return false;
   }
 
+  /// Returns whether some node still runs the previous release, so that the cluster rejects the
+  /// newest table options.
+  default boolean isUpgrading() {
+    return false;
+  }
+
   /// Returns the site of every node. It is empty in a cluster without sites.
   SortedMap<String, String> sites();
 

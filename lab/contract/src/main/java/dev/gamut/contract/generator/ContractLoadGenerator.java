@@ -88,16 +88,9 @@ public final class ContractLoadGenerator {
           && draws.chance(0.7)) {
         settings = settings.with(Map.of("syncReplicas", "" + settings.majority()));
       }
-      if (target.hasAllVariants() && settings.hasLeaders() && draws.chance(0.4)) {
-        settings = settings.with(TableOptionsGenerator.home(target.sites(), draws));
-      }
-      if (target.hasAllVariants() && settings.hasLeaders() && draws.chance(0.4)) {
-        settings = settings.with(Map.of("reads", "lease"));
-      }
-      if (target.hasAllVariants()
-          && settings.options().containsKey("changes")
-          && draws.chance(0.25)) {
-        settings = settings.with(Map.of("changeValues", "new"));
+      if (target.hasAllVariants()) {
+        Map<String, String> newest = drawNewestOptions(settings);
+        settings = target.isUpgrading() ? settings : settings.with(newest);
       }
       ScratchTable table =
           new ScratchTable(plan.prefix() + i, settings, verbs, target, schedule.originNanos());
@@ -111,6 +104,21 @@ public final class ContractLoadGenerator {
         throw new IllegalStateException("cannot create tables: " + created.message());
       }
     }
+  }
+
+  /// Draws options that require release 0.6.0 on every node.
+  private Map<String, String> drawNewestOptions(ContractTableSettings settings) {
+    Map<String, String> options = new TreeMap<>();
+    if (settings.hasLeaders() && draws.chance(0.4)) {
+      options.putAll(TableOptionsGenerator.home(target.sites(), draws));
+    }
+    if (settings.hasLeaders() && draws.chance(0.4)) {
+      options.put("reads", "lease");
+    }
+    if (settings.options().containsKey("changes") && draws.chance(0.25)) {
+      options.put("changeValues", "new");
+    }
+    return options;
   }
 
   private List<Runnable> load() {

@@ -52,6 +52,10 @@ final class ClusterMaintenanceOperator {
     }
   }
 
+  boolean isUpgrading() {
+    return isUpgrading;
+  }
+
   ClusterVersion supportedBy(NodeId node) {
     return outdated.contains(node) ? ClusterVersion.V0_5 : ClusterVersion.LATEST;
   }

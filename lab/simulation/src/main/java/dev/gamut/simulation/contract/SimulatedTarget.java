@@ -258,6 +258,11 @@ final class SimulatedTarget implements ContractTarget {
     return true;
   }
 
+  @Override
+  public boolean isUpgrading() {
+    return maintenance.isUpgrading();
+  }
+
   /// Starts a task that can call the methods of this target.
   <T> void start(Supplier<T> task, Consumer<T> done) {
     tasks.loops().getFirst().post(() -> tasks.steps().start(task, done));
