@@ -1,7 +1,6 @@
 package dev.gamut.model.internal;
 
 import dev.gamut.model.Cutover;
-import dev.gamut.model.FormerNames;
 import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.Table;
@@ -220,22 +219,11 @@ public record TableState(TableSpec encoded) {
     return TableRestore.restoredMillis(encoded);
   }
 
-  /// Returns when the undoing of a restore last gave the table its name back, in milliseconds since
-  /// 1970; 0 if that never happened.
-  public long restoreUndoneMillis() {
-    return RestoreUndoMark.millis(encoded);
-  }
-
   // Renames.
 
   /// Returns the table's [NameGeneration], or 0 if it has always had its name.
   public long nameGeneration() {
     return NameGeneration.of(encoded);
-  }
-
-  /// Returns when the table last gave up a name, in milliseconds since 1970; 0 if it never had it.
-  public long renamedFromMillis(String name) {
-    return FormerNames.leftMillis(encoded, name);
   }
 
   // Other options.

@@ -332,11 +332,6 @@ public final class BasicWorkload {
     return acknowledged;
   }
 
-  /// Whether the table may lose what it has acknowledged.
-  boolean mayRevoke() {
-    return table.strategy() == StrategyKind.SINGLE_LEADER && table.acknowledgement().canLose();
-  }
-
   /// Returns the next value. Some are so long that their records span sectors, which a crash may
   /// tear.
   ///
