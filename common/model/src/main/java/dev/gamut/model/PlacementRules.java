@@ -1,5 +1,6 @@
 package dev.gamut.model;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.model.internal.HomeSite;
@@ -61,6 +62,25 @@ public final class PlacementRules {
         : Text.format(
             "%d replicas in each of %d sites make %d replicas per partition; the limit is %d",
             spec.replicaCount(), sites.size(), replicas, Limits.REPLICA_COUNT_OF_SITES_MAX);
+  }
+
+  /// Returns the table of a global index after the indexed table has changed from `before` to
+  /// `after`. The index grows with its table, so that it tolerates as many failures. It shrinks
+  /// with it only if both had the same replica count, and not below three for an unreplicated
+  /// table. Release 0.5.0 changes no index, so neither does a cluster that can still downgrade.
+  public static TableSpec resizedIndex(
+      Catalog catalog, TableSpec rows, TableSpec before, TableSpec after) {
+    int own = rows.replicaCount();
+    int wanted = after.replicaCount();
+    if (!catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      return rows;
+    }
+    if (wanted > before.replicaCount()) {
+      return rows.withReplicas(Math.max(own, wanted));
+    }
+    return own == before.replicaCount()
+        ? rows.withReplicas(wanted > 1 ? wanted : Math.min(own, 3))
+        : rows;
   }
 
   /// Returns how many replicas a table counts toward the cluster's limit, including those on

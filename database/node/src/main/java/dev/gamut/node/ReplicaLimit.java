@@ -80,8 +80,17 @@ final class ReplicaLimit {
     }
     try {
       Catalog catalog = this.catalog.get();
-      return PlacementRules.replicas(catalog, altered.of(table.spec()))
-          - PlacementRules.replicas(catalog, table.spec());
+      TableSpec before = table.spec();
+      TableSpec after = altered.of(before);
+      long added =
+          PlacementRules.replicas(catalog, after) - PlacementRules.replicas(catalog, before);
+      for (Table rows : catalog.indexTables(table)) {
+        TableSpec resized = PlacementRules.resizedIndex(catalog, rows.spec(), before, after);
+        added +=
+            PlacementRules.replicas(catalog, resized)
+                - PlacementRules.replicas(catalog, rows.spec());
+      }
+      return added;
     } catch (IllegalArgumentException e) {
       return 0;
     }

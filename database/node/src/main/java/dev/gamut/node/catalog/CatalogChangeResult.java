@@ -390,7 +390,7 @@ record CatalogChangeResult(@Nullable Catalog catalog, Result.@Nullable Refused r
     try {
       Table altered = change.apply(table);
       Catalog next = catalog.with(version, altered, catalog.counters());
-      return applied(TableFactory.updateIndexes(next, version, altered));
+      return applied(TableFactory.updateIndexes(next, version, table.spec(), altered));
     } catch (IllegalArgumentException e) {
       return refused(Result.Reason.BAD_REQUEST, String.valueOf(e.getMessage()));
     }

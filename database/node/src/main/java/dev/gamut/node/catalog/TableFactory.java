@@ -49,11 +49,15 @@ final class TableFactory {
     return next;
   }
 
-  /// Passes a table's home site and read mode on to the tables of its global indexes.
-  static Catalog updateIndexes(Catalog catalog, long version, Table table) {
+  /// Passes a table's replica count, home site and read mode on to the tables of its global
+  /// indexes.
+  ///
+  /// @param before the table's definition before it was altered or migrated
+  static Catalog updateIndexes(Catalog catalog, long version, TableSpec before, Table table) {
     Catalog next = catalog;
     for (Table rows : catalog.indexTables(table)) {
-      TableSpec spec = ofIndex(rows.spec(), table.spec());
+      TableSpec resized = PlacementRules.resizedIndex(catalog, rows.spec(), before, table.spec());
+      TableSpec spec = ofIndex(resized, table.spec());
       if (!spec.equals(rows.spec())) {
         next = next.with(version, rows.with(spec), next.counters());
       }
@@ -62,7 +66,7 @@ final class TableFactory {
   }
 
   /// Returns the table of a global index with the home site and read mode of the indexed table.
-  static TableSpec ofIndex(TableSpec rows, TableSpec indexed) {
+  private static TableSpec ofIndex(TableSpec rows, TableSpec indexed) {
     TableSpec spec = rows;
     for (TableOption<String> option : List.of(TableOptions.HOME, TableOptions.READS)) {
       String value = option.of(indexed);

@@ -274,9 +274,9 @@ final class TableMigrations {
     }
     // The rows of a synchronous index contain logical keys, so they are valid for the target too.
     for (Table rows : SynchronousIndex.tablesOf(catalog, table)) {
-      next =
-          next.with(version, rows.with(TableFactory.ofIndex(rows.spec(), spec)), next.counters());
+      next = next.with(version, rows, next.counters());
     }
+    next = TableFactory.updateIndexes(next, version, table.spec(), target.with(spec));
     long retentionMillis = retentionMillis(catalog, table, entry.time().millis());
     if (retentionMillis == 0) {
       return asDropped(next, table);

@@ -167,6 +167,31 @@ final class HomePlacementTest extends RebalancingScenario {
   }
 
   @Test
+  void indexesFollowTheReplicaCountOfTheirTable() {
+    found("aabbccd");
+    create(TABLE);
+    assertNull(make(new CatalogChange.CreateIndex("t", IndexSpec.global("g", "f"))));
+    assertNull(
+        make(new CatalogChange.CreateSynchronousIndex("t", IndexSpec.global("u", "f"), true)));
+    assertNull(set("t", "replicas", "5"));
+    assertEquals(List.of(5, 5), indexReplicas());
+    assertNull(set("t.g", "replicas", "7"));
+    assertNull(set("t", "replicas", "1"));
+    assertEquals(List.of(7, 3), indexReplicas());
+    assertNull(set("t", "replicas", "2"));
+    assertEquals(List.of(7, 3), indexReplicas());
+    migrate(TABLE.withPartitions(2).withReplicas(4));
+    assertEquals(List.of(4, 4), indexReplicas());
+  }
+
+  private List<Integer> indexReplicas() {
+    settle();
+    return catalog.indexTables(table("t")).stream()
+        .map(rows -> rows.partitions().getFirst().replicas().size())
+        .toList();
+  }
+
+  @Test
   void aRevertToAStrategyWithoutLeadersRemovesTheirOptions() {
     found("abc");
     create(TableSpec.leaderless("t").forNodes(3));

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -415,7 +416,7 @@ final class AlterCommand extends DataCommand.OfTable {
     return ExitCode.DONE;
   }
 
-  /// Waits until each partition has as many replicas as the table is to have.
+  /// Waits until each partition of the table and its global indexes has the wanted replicas.
   private boolean isResized(TcpClient client, String replicas) throws InterruptedException {
     Catalog last =
         new CatalogWait(client, connection.timeoutNanos(), waitSeconds, output)
@@ -446,12 +447,17 @@ final class AlterCommand extends DataCommand.OfTable {
     Table table = catalog.table(tableName);
     return table == null
         ? List.of()
-        : table.partitions().stream()
-            .filter(
-                partition ->
-                    partition.peers().move() != null
-                        || partition.replicas().size() != table.spec().replicaCount())
+        : Stream.concat(Stream.of(table), catalog.indexTables(table).stream())
+            .flatMap(AlterCommand::unfinishedPartitions)
             .toList();
+  }
+
+  private static Stream<PartitionDescriptor> unfinishedPartitions(Table table) {
+    return table.partitions().stream()
+        .filter(
+            partition ->
+                partition.peers().move() != null
+                    || partition.replicas().size() != table.spec().replicaCount());
   }
 
   private String progress(Catalog catalog) {
