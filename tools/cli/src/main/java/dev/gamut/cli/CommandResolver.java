@@ -161,6 +161,10 @@ final class CommandResolver {
     String verb = CommandAliases.subcommand(name(), word);
     if (RESTORE_VERBS.contains(verb)) {
       arguments.set(operands.getFirst(), "--" + verb);
+      // The tables are the values of that option, so no other option may separate them.
+      for (int i = 1; i < operands.size(); i++) {
+        arguments.add(operands.getFirst() + i, arguments.remove((int) operands.get(i)));
+      }
     } else if (CommandSuggestions.isVerb(word, RESTORE_VERBS)
         || !(selectsData || isBackupLocation(word))) {
       throw unknown(word, RESTORE_VERBS, "If it is a directory, write ./" + word + ". ");

@@ -135,7 +135,7 @@ public final class RestoreCommand extends DataCommand {
               + " tables in full, and changes nothing.")
   private boolean isDryRun;
 
-  @Option(names = "--undo", arity = "1..*", paramLabel = "TABLE", hidden = true)
+  @Option(names = "--undo", arity = "0..*", paramLabel = "TABLE", hidden = true)
   private @Nullable List<String> undone;
 
   @Option(
@@ -239,6 +239,10 @@ public final class RestoreCommand extends DataCommand {
             || replaces
             || !skippedIndexes.isEmpty();
     if (undone != null) {
+      if (undone.isEmpty()) {
+        throw CommandException.usage(
+            "`gamut restore undo` requires a table name", "For example: gamut restore undo orders");
+      }
       if (hasOptions || lists || abandoned != null) {
         throw CommandException.usage(
             "`gamut restore undo` takes only table names, --dry-run, --again, --force and"
