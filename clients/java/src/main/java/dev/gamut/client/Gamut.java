@@ -519,8 +519,8 @@ public final class Gamut implements AutoCloseable, Locks {
   }
 
   /// Returns the most recently detected values that lost to concurrent writes in a last-writer-wins
-  /// or add-wins table. Replicas retain these values in a conflict ledger for one day, or less if
-  /// there are many; no other copy exists. To restore a value, put [Reply.Conflict#lost].
+  /// or add-wins table. Replicas retain these values in a conflict ledger for at least one day; no
+  /// other copy exists. To restore a value, put [Reply.Conflict#lost].
   ///
   /// @param countMax the maximum number of conflicts. [Integer#MAX_VALUE] returns all of them,
   ///   which must then fit in memory

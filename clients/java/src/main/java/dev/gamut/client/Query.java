@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// Indexed values are booleans, numbers and strings. Items are returned in index order: false,
 /// true, numbers, strings. Each item matched the query at the time it was read. A query of a local
 /// index reads every partition of the table, so it costs more than a read by key. If the index is
-/// still being built, the query waits for it.
+/// still being built, the query waits for it, or fails if the index is synchronous.
 ///
 /// Iteration blocks while a page is fetched and throws a [GamutException] if the page cannot be
 /// read.

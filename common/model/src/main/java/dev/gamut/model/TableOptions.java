@@ -42,7 +42,7 @@ public final class TableOptions {
           "TIME",
           "never",
           "Retention period of the change feed, which consumers such as `gamut watch` read:"
-              + " 12h, 7d or never. Each write also stores the item's old and new values.",
+              + " 12h, 7d or never. By default, it has old and new values.",
           List.of());
 
   /// The site in which the table's leaders are whenever possible; null if it has none.

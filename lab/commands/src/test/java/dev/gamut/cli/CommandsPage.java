@@ -50,7 +50,7 @@ final class CommandsPage {
           Map.entry("get", "how-to/develop/read-write"),
           Map.entry("put", "how-to/develop/read-write"),
           Map.entry("update", "how-to/develop/read-write"),
-          Map.entry("scan", "how-to/develop/read-write"),
+          Map.entry("scan", "how-to/develop/scan"),
           Map.entry("transaction", "how-to/develop/transactions"),
           Map.entry("query", "how-to/develop/secondary-indexes"),
           Map.entry("index", "how-to/develop/secondary-indexes"),

@@ -42,8 +42,8 @@ import picocli.CommandLine.Parameters;
       "",
       "A query on a local index reads every partition of the table, because each partition"
           + " indexes its own items. A query on a global index reads only the index partition"
-          + " that contains the first VALUE. --explain shows the cost. If the index is still"
-          + " being built, the query waits for it."
+          + " that contains the first VALUE. --explain shows the cost. Queries wait for an"
+          + " index build, unless the index is synchronous."
     },
     footer = {
       "",

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
     description = {
       "Stream a table's change feed.",
       "",
-      "Prints the key, the new value and the previous value of each change. Changes to the same"
+      "Prints each change's key, new value and, if stored, previous value. Changes to the same"
           + " key arrive in order. For leaderless and multi-leader tables, the feed reflects one"
           + " replica and can contain duplicates. The table must have a change feed: enable it"
           + " with --changes 1d in `gamut table create` or `gamut table alter`. With --output"

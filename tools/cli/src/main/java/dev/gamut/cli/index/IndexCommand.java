@@ -60,8 +60,8 @@ public final class IndexCommand implements Runnable {
             + " on. A document is not indexed if one of the fields is missing or null.",
         "",
         "The index is built in the background while reads and writes continue. `gamut index list`"
-            + " shows the progress, and queries wait for the build. An index slows down writes,"
-            + " because each write must read the item that it replaces.",
+            + " shows the progress. Queries wait, unless the index is synchronous. An index"
+            + " slows down writes, because each write must read the item that it replaces.",
         "",
         "A query on a local index reads all partitions. A global index has its own partitions,"
             + " and one of them contains all entries for a given value. It is updated from the"
