@@ -23,6 +23,7 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.Token;
 import dev.gamut.model.Value;
 import dev.gamut.model.internal.SynchronousRows;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.strategy.replica.LockedRangeReader;
 import dev.gamut.node.strategy.transaction.SynchronousIndexes.Index;
 import dev.gamut.wire.Operation;
@@ -229,8 +230,13 @@ final class RangeChecks {
   private void addQuery(
       PrepareWave wave, Catalog catalog, Step step, Table table, IndexRange query) {
     RangeRead range = requireNonNull(step.range());
+    if (TableState.of(table).isReplaced()) {
+      // Its indexes now belong to its successor.
+      wave.abort(VotingCommit.OUTDATED);
+      return;
+    }
     IndexSpec local = table.index(query.index());
-    Table rows = catalog.table(GlobalIndex.tableName(table.name(), query.index()));
+    Table rows = rowsOf(catalog, table, query.index());
     Index index = rows != null && SynchronousIndex.isTable(rows.spec()) ? Index.of(rows) : null;
     IndexSpec spec = index == null ? local : index.definition().index();
     String fault = faultOf(query, spec, rows, index);
@@ -260,6 +266,18 @@ final class RangeChecks {
           new RangeLock(Bytes.EMPTY, null, null, range.filter(), bounds.through(position)),
           requiring(listedKeys(range), wave, step));
     }
+  }
+
+  /// Returns the table that stores a global index, or null. If this node has yet to learn of a
+  /// cutover, the table is still a migration's target, whose synchronous indexes have the name of
+  /// its source.
+  private static @Nullable Table rowsOf(Catalog catalog, Table table, String index) {
+    for (Table rows : SynchronousIndex.tablesOf(catalog, table)) {
+      if (Index.of(rows).definition().index().name().equals(index)) {
+        return rows;
+      }
+    }
+    return catalog.table(GlobalIndex.tableName(table.name(), index));
   }
 
   /// Returns why an index cannot be queried in a transaction, or null.
@@ -363,7 +381,7 @@ final class RangeChecks {
 
   private void addBackfill(
       PrepareWave wave, Catalog catalog, Step step, Table table, String index) {
-    Table rows = catalog.table(GlobalIndex.tableName(table.name(), index));
+    Table rows = rowsOf(catalog, table, index);
     if (rows == null || !SynchronousIndex.isTable(rows.spec())) {
       wave.abort(Outcome.Aborted.unavailable(step.number(), "the index is not known to this node"));
       return;

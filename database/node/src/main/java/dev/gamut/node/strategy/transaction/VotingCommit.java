@@ -58,6 +58,9 @@ final class VotingCommit implements VotingAttempt.Listener {
   /// The number of index partitions up to which a contended commit queues in all of them.
   private static final int QUEUED_INDEX_PARTITIONS_MAX = 8;
 
+  static final Outcome.Aborted OUTDATED =
+      Outcome.Aborted.unavailable(-1, "one of its tables was replaced or dropped");
+
   private final TransactionCoordinator coordinator;
   private final NodeCall call;
   private final List<NodeCall> retries = new ArrayList<>(0);
@@ -525,7 +528,7 @@ final class VotingCommit implements VotingAttempt.Listener {
     if (checksum == 0 || coordinator.markOutdated(TransactionId.of(operation(), checksum))) {
       end(Result.Refused.ALTERED, null);
     } else {
-      refuse(Outcome.Aborted.unavailable(-1, "one of its tables was replaced or dropped"));
+      refuse(OUTDATED);
     }
   }
 
