@@ -39,6 +39,9 @@ final class ConstraintAdministrator {
   /// Whether the outcome of a command is unknown, so that it could take effect after a later one.
   private boolean isUncertain;
 
+  /// Whether a restore has listed unreachable nodes, which may still serve the replaced table.
+  private boolean hasExemptNodes;
+
   ConstraintAdministrator(ConstraintTable table, ContractRandomChoices draws) {
     this.table = table;
     this.draws = draws;
@@ -143,7 +146,7 @@ final class ConstraintAdministrator {
 
   /// Takes one step during the load.
   void step() {
-    if (isUncertain) {
+    if (isUncertain || hasExemptNodes) {
       return;
     }
     pollBuilds(0.6);
@@ -229,7 +232,8 @@ final class ConstraintAdministrator {
     backup = read.result().token().isEmpty() ? null : read;
   }
 
-  /// Pauses the workers, because guarantee 24 does not make a restore atomic across keys.
+  /// Pauses the workers, because guarantee 24 does not make a restore atomic across keys. It also
+  /// exempts unreachable nodes, so with those, the workers resume only in [#resume].
   private void restore(ContractExchange taken) {
     backup = null;
     while (!table.setPaused(true)) {
@@ -239,7 +243,18 @@ final class ConstraintAdministrator {
         new Request.Command(table.name(), Verb.RESTORE, Map.of("backup", taken.result().token()));
     ContractExchange call = table.commands.call(table.commands.driverOf(taken), restore, 0, taken);
     isUncertain = call.result().status() == ContractStatus.UNKNOWN;
-    table.setPaused(isUncertain);
+    hasExemptNodes =
+        call.result().isOk() && !call.result().token().equals(ContractResult.ALL_NODES);
+    table.setPaused(isUncertain || hasExemptNodes);
+  }
+
+  /// Resumes the workers if they only wait for every node to apply a restore. Called after the
+  /// cluster has recovered from all faults.
+  void resume() {
+    if (hasExemptNodes) {
+      hasExemptNodes = false;
+      table.setPaused(false);
+    }
   }
 
   private ContractResult command(String name, Verb verb, Map<String, String> options) {

@@ -66,6 +66,7 @@ public final class ConstraintLoadGenerator {
       administrator.prepare();
       List<ContractFault> faults = schedule.run(this::load, _ -> {});
       long finalStart = table.commands.now();
+      administrator.resume();
       table.unlessPaused(this::finish);
       target.beforeDrop();
       return new ConstraintHistory(
