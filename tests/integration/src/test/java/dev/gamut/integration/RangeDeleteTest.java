@@ -152,9 +152,19 @@ final class RangeDeleteTest extends GrpcTests {
         List.of("", "prefix=", "from=", "all=true&within=ann", "prefx=a", "all=true&where=")) {
       assertError(400, "invalid_request", post(query));
     }
-    for (String query : List.of("within=ann&sort-to=", "from=a&to=")) {
+    for (String query :
+        List.of(
+            "within=ann&sort-to=",
+            "from=a&to=",
+            "within=ann&sort=",
+            "within=ann&sort-from=",
+            "from=&to=b")) {
       assertTrue(post(query).body().contains(" is empty"), query);
     }
+    assertError(
+        400,
+        "invalid_request",
+        send("POST", url + "within=ann", "", "gamut-operation-id", "1-1.1"));
     HttpResponse<String> first = post("within=ann");
     assertEquals("500", field(first, "deleted"));
     assertEquals(

@@ -43,8 +43,13 @@ final class RangeDeleteRoutes {
     if (exchange.body().length > 0) {
       throw ApiException.invalid("a range delete has no body: use query parameters");
     }
-    // A scan treats an empty upper bound as omitted, which would widen the range.
-    List.of("to", "sort-to").forEach(exchange::given);
+    if (exchange.hasOperationId()) {
+      throw ApiException.invalid(
+          "a range delete cannot be deduplicated: omit Gamut-Operation-Id, or delete the range in"
+              + " a transaction");
+    }
+    // A scan treats an empty bound as omitted. Here, an unset variable would widen the range.
+    List.of("from", "to", "sort", "sort-from", "sort-to").forEach(exchange::given);
     String all = exchange.given("all");
     if (all != null && !all.equals("true") && !all.equals("false")) {
       throw ApiException.invalid("all must be true or false");

@@ -68,6 +68,10 @@ final class RangeJson {
         throw ApiException.invalid("'" + name + "' cannot be combined with 'delete'");
       }
     }
+    for (String name : List.of("from", "sort", "sortFrom")) {
+      // An unset variable would widen the range.
+      Bytes _ = nonEmpty(item, name);
+    }
     Bytes where = JsonRequests.document(item, "where");
     return ranges.delete(
         GatewayRangeDelete.of(

@@ -126,6 +126,11 @@ record ReceivedHttpRequest(
     return value;
   }
 
+  /// Returns whether the request has an operation ID, even if its route does not declare one.
+  boolean hasOperationId() {
+    return request.headers().contains(OPERATION);
+  }
+
   boolean hasQuery(String name) {
     return parameter(name) != null;
   }

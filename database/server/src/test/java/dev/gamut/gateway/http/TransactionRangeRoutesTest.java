@@ -205,6 +205,8 @@ final class TransactionRangeRoutesTest {
           'within':'a','delete':true,'limit':1 | cannot be combined
           'within':'a','delete':true,'ifOnly':[] | cannot be combined
           'within':'a','delete':true,'sortTo':'' | 'sortTo' is empty
+          'within':'a','delete':true,'sort':'' | 'sort' is empty
+          'within':'a','delete':true,'sortFrom':'' | 'sortFrom' is empty
           'prefix':'','delete':true | the whole table
           'where':{'n':1},'delete':true | the whole table
           'index':'by-n','equal':1,'delete':true | only a range of keys

@@ -40,6 +40,11 @@ final class KeyRangeOptions {
       description = "With --key: upper bound on the sort key, exclusive.")
   private @Nullable String sortTo;
 
+  /// Returns whether a lower bound is an empty string, which excludes no key.
+  boolean hasEmptyStart() {
+    return "".equals(from) || "".equals(sortFrom);
+  }
+
   ScanRange range() {
     ScanRange all = partitionKeys();
     if (sortFrom == null && sortTo == null) {

@@ -123,6 +123,10 @@ final class RangeDeleteOptions {
           isAll ? "--all cannot be combined with a key range" : "the range is the whole table",
           "Specify either a key range, or --all for the whole table.");
     }
+    if (keys.hasEmptyStart()) {
+      throw CommandException.usage(
+          "--from or --sort-from is empty", "Specify a key, or omit the option.");
+    }
     return range;
   }
 

@@ -45,6 +45,7 @@ final class MultiKeyCommandsTest {
     assertUsage("KEY is missing", "delete orders");
     assertUsage("the range is the whole table", "delete orders --range");
     assertUsage("the range is the whole table", "delete orders --range --prefix=");
+    assertUsage("--sort-from is empty", "delete orders --range --key ann --sort-from=");
     assertUsage("--prefix requires --range", "delete orders ann --prefix a");
     assertUsage("--if-present cannot be combined", "delete orders --range --all --if-present");
 
