@@ -8,7 +8,7 @@ from ..documents import dumps, loads
 from ..generator import given
 from ..patterns import UNREPORTED
 from .http_values import filter_text
-from .wire import RANGE_PARTS, Unsupported
+from .wire import RANGE_PARTS, Unsupported, coin
 
 SCAN_BOUNDS = {"prefix", "start", "end", "within", "sort_prefix"}
 
@@ -123,8 +123,11 @@ def field_value(text):
             return {"flag": flag}
         case str(string):
             return {"text": string}
-        case Decimal() as number if Decimal(repr(float(number))) == number:
-            return {"number": float(number)}
+        case Decimal() as number:
+            is_exact = Decimal(repr(float(number))) == number
+            if is_exact and coin():
+                return {"number": float(number)}
+            return {"decimal": str(number)}
         case None:
             return {}
     raise Unsupported

@@ -52,6 +52,25 @@ final class GrpcIndexesTest extends GrpcTests {
   }
 
   @Test
+  void aDecimalFindsAnIntegerThatADoubleCannotExpress() {
+    Index index = Index.newBuilder().setName("by-id").addFields("id").build();
+    gamut.createIndex(CreateIndexRequest.newBuilder().setTable(table).setIndex(index).build());
+    for (String id : List.of("9007199254740992", "9007199254740993")) {
+      gamut.put(
+          put(id, "").setValue(Value.newBuilder().setDocument("{\"id\":" + id + "}")).build());
+    }
+    QueryRequest.Builder query = QueryRequest.newBuilder().setTable(table).setIndex("by-id");
+    query.addEqual(FieldValue.newBuilder().setDecimal("9007199254740993"));
+    assertEquals(
+        List.of(key("9007199254740993")),
+        gamut.query(query.build()).getRowsList().stream().map(Row::getKey).toList());
+    for (String invalid : List.of("", "true", "1e99999999999")) {
+      query.setEqual(0, FieldValue.newBuilder().setDecimal(invalid));
+      assertStatus(Status.Code.INVALID_ARGUMENT, () -> gamut.query(query.build()));
+    }
+  }
+
+  @Test
   void documentsAreFoundByAnIndexAndExpire() {
     Index index = Index.newBuilder().setName("by-n").addFields("n").build();
     gamut.createIndex(CreateIndexRequest.newBuilder().setTable(table).setIndex(index).build());

@@ -50,6 +50,8 @@ import dev.gamut.model.DocumentChange;
 import dev.gamut.model.ExactNumbers;
 import dev.gamut.model.FieldPath;
 import dev.gamut.model.IndexRange;
+import dev.gamut.model.IndexValues;
+import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.LockPage;
@@ -392,8 +394,21 @@ final class GrpcConversions {
         }
         yield new BigDecimal(Double.toString(value.getNumber()));
       }
-      case KIND_NOT_SET -> throw ApiException.invalid("a value must set text, number or flag");
+      case DECIMAL -> decimal(value.getDecimal());
+      case KIND_NOT_SET ->
+          throw ApiException.invalid("a value must set text, number, decimal or flag");
     };
+  }
+
+  private static BigDecimal decimal(String text) {
+    // The time to parse a number is quadratic in its length.
+    if (text.length() <= Limits.INDEX_TEXT_SIZE_MAX
+        && ApiException.reading("decimal: ", () -> IndexValues.parse(text))
+            instanceof BigDecimal number) {
+      return number;
+    }
+    throw ApiException.invalid(
+        "decimal must be a JSON number of at most " + Limits.INDEX_TEXT_SIZE_MAX + " characters");
   }
 
   static GatewayLockClient.Wanted wanted(AcquireLockRequest request) {
