@@ -41,6 +41,9 @@ public final class GrpcErrors {
   /// trailers.
   private static final int KEY_SIZE_MAX = 1_024;
 
+  /// The length of the longest message, as sent. With the advice and a key, it fits into 8 KiB.
+  private static final int MESSAGE_MAX = 4_096;
+
   /// The length of the longest message about a duplicate, as sent. The existing key is never
   /// omitted, and can take 5.5 KiB of the trailers.
   private static final int DUPLICATE_MESSAGE_MAX = 1_024;
@@ -84,7 +87,20 @@ public final class GrpcErrors {
     return error.duplicate() instanceof ApiError.Duplicate(String index, _)
             && percentEncoded(error.reason()).length() > DUPLICATE_MESSAGE_MAX
         ? "nothing was changed: duplicate value in the unique index '" + index + "'"
-        : error.reason();
+        : abbreviated(error.reason());
+  }
+
+  /// Removes the middle of a long message, which is usually quoted input.
+  private static String abbreviated(String message) {
+    String text = message;
+    int count = message.codePointCount(0, message.length());
+    for (int kept = count / 4; percentEncoded(text).length() > MESSAGE_MAX; kept /= 2) {
+      text =
+          message.substring(0, message.offsetByCodePoints(0, kept))
+              + "..."
+              + message.substring(message.offsetByCodePoints(message.length(), -kept));
+    }
+    return text;
   }
 
   private static void describeFailure(ApiError error, Metadata trailers) {

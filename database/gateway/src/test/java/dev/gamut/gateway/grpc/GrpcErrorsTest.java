@@ -27,4 +27,17 @@ final class GrpcErrorsTest {
     }
     assertEquals(EnumSet.of(Refusal.OVERLOADED, Refusal.UNAVAILABLE), delayed);
   }
+
+  @Test
+  void aLongMessageFitsIntoTheTrailersThatClientsAccept() {
+    String reason = "the field '" + "\ud83d\ude00".repeat(2_000) + "' has an unknown operator";
+    String sent =
+        GrpcErrors.refusal(ApiError.invalid(reason))
+            .aggregate()
+            .join()
+            .headers()
+            .get("grpc-message", "");
+    assertTrue(sent.length() <= 4_096, sent);
+    assertTrue(sent.startsWith("the%20field") && sent.endsWith("unknown%20operator"), sent);
+  }
 }
