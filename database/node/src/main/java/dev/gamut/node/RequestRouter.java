@@ -486,8 +486,12 @@ final class RequestRouter {
     }
     TableId id = replica.descriptor().table();
     TableSpec table = shard.specOf(id);
-    if (table == null || replica.holdsLocks()) {
+    if (table == null) {
       return wrongPartition();
+    }
+    if (replica.holdsLocks()) {
+      return Result.Refused.of(
+          Result.Reason.BAD_REQUEST, "this table stores the locks, so a transaction cannot use it");
     }
     if (request instanceof TransactionRequest.Commit(List<TransactionRequest.Step> steps)) {
       for (TransactionRequest.Step step : steps) {

@@ -16,6 +16,7 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServerErrorHandler;
 import com.linecorp.armeria.server.ServiceConfig;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.gamut.base.Text;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ConsumerLagCache;
 import dev.gamut.gateway.GatewayClient;
@@ -319,10 +320,10 @@ public final class HttpGateway implements AutoCloseable {
                 : "";
         case 413 -> "; the body is limited to " + config.maxRequestLength() + " bytes";
         case 414 ->
-            "; a key is limited to "
-                + Limits.KEY_SIZE_MAX
-                + " bytes, and a filter to "
-                + Limits.FILTER_SIZE_MAX;
+            Text.format(
+                "; a URL is limited to %d bytes after percent-encoding, a key to %d, and a filter"
+                    + " to %d. Keys are shorter with ?encoding=base64url",
+                FIRST_LINE_MAX, Limits.KEY_SIZE_MAX, Limits.FILTER_SIZE_MAX);
         default -> "";
       };
     }

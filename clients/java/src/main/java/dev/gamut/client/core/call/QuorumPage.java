@@ -26,6 +26,7 @@ import dev.gamut.model.internal.ReplicaOrigins;
 import dev.gamut.rpc.RequestChannel;
 import dev.gamut.rpc.TimedTask;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.RequestIntent;
 import dev.gamut.wire.RequestRules;
 import dev.gamut.wire.RequestShape;
 import dev.gamut.wire.Result;
@@ -316,8 +317,13 @@ final class QuorumPage {
     return Reply.Failed.of(
         failed.reason(),
         Text.format(
-            "%d %s responded, but this scan requires %d; level eventual requires" + " only one: %s",
-            pages.size(), pages.size() == 1 ? "replica" : "replicas", readers, failed.message()));
+            "%s responded, but this scan requires %d%s: %s",
+            Text.count(pages.size(), "replica"),
+            readers,
+            pageRead.terms().intent() == RequestIntent.ALL_ACKNOWLEDGED
+                ? " to find every acknowledged write"
+                : "; level eventual requires only one",
+            failed.message()));
   }
 
   /// Returns the position up to which a response covers the range; null for all of it.
