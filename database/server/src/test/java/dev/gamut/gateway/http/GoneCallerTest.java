@@ -63,7 +63,7 @@ final class GoneCallerTest {
       Future<?> cancelled = grpc.withDeadlineAfter(60, TimeUnit.SECONDS).put(grpcPut("alice"));
       try (Socket _ = sendOnly(gateway, "PUT " + ITEMS + "alice", "old")) {
         // By the time this one is refused, the other has been tried as well.
-        assertEquals(503, put(gateway, "bob", 200));
+        awaitRejectedPut(gateway);
       }
       cancelled.cancel(true);
       Future<?> late = grpc.withDeadlineAfter(200, TimeUnit.MILLISECONDS).put(grpcPut("alice"));
@@ -90,7 +90,7 @@ final class GoneCallerTest {
       awaitNoLeader(cluster.client());
       Future<?> waiting = grpc.put(grpcPut("alice"));
       try (Socket socket = sendOnly(gateway, "PUT " + ITEMS + "alice", "old")) {
-        assertEquals(503, put(gateway, "bob", 200));
+        awaitRejectedPut(gateway);
         cluster.stop(1);
         assertEquals(-1, socket.getInputStream().read());
       }
@@ -139,6 +139,15 @@ final class GoneCallerTest {
             .replace("\n", "\r\n");
     socket.getOutputStream().write((head + body).getBytes(StandardCharsets.US_ASCII));
     return socket;
+  }
+
+  /// Repeats a put whose short deadline ended during an attempt, which leaves its outcome unknown.
+  private void awaitRejectedPut(String address) throws Exception {
+    int status;
+    do {
+      status = put(address, "bob", 200);
+    } while (status == 504);
+    assertEquals(503, status);
   }
 
   private int put(String address, String key, long timeoutMillis) throws Exception {
