@@ -204,8 +204,7 @@ final class LeaderlessCalls {
         terms.needsPaxos(call) ? quorums.decidedCopies(isReplaced) : terms.writeQuorum(call);
     int copies = sync.earlierQuorum(call, quorum);
     boolean isBlocked = !isKnown && !isLate && quorums.isBlocked(envelope, copies);
-    var rejection =
-        isKnown || isLate ? RetryLookupTimeLimit.Rejection.NEVER : quorums.rejection(call);
+    var rejection = isKnown || isLate ? RetryLookupTimeLimit.Rejection.NEVER : quorums.rejection();
     boolean isApplied = !machine.rules().counts() && machine.sequences().isUsed(name);
     RetryLookupTimeLimit limit =
         RetryLookupTimeLimit.of(attempt, isBlocked, isApplied, rejection, host);

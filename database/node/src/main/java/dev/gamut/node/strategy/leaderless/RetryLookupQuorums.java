@@ -31,17 +31,14 @@ record RetryLookupQuorums(
 
   /// Returns what to do with a retried write that this replica has no record of, if the other nodes
   /// can neither find nor rule out an earlier attempt. The write is always rejected while a node is
-  /// unreachable. Otherwise it is rejected if the search times out, unless it needs Paxos.
+  /// unreachable. Otherwise it is rejected if the search times out.
   ///
   /// Any search can turn out to need an unreachable node, if another replica does not remember as
   /// far back as the first attempt, as after a restart or move. It can also time out although all
-  /// nodes are reachable, because a damaged replica does not respond.
-  RetryLookupTimeLimit.Rejection rejection(NodeCall call) {
-    if (CausalContexts.hasUnreachableNode(terms.descriptor(), host)) {
-      return RetryLookupTimeLimit.Rejection.ALWAYS;
-    }
-    return terms.needsPaxos(call)
-        ? RetryLookupTimeLimit.Rejection.NEVER
+  /// nodes seem reachable, because a replica is damaged or a network partition has just begun.
+  RetryLookupTimeLimit.Rejection rejection() {
+    return CausalContexts.hasUnreachableNode(terms.descriptor(), host)
+        ? RetryLookupTimeLimit.Rejection.ALWAYS
         : RetryLookupTimeLimit.Rejection.ON_TIMEOUT;
   }
 

@@ -13,9 +13,8 @@ import dev.gamut.wire.Envelope;
 /// no retry until that new attempt has certainly ended.
 ///
 /// The limit is about 500 ms if the write is a first attempt that was delayed in transit, or if the
-/// lookup needs an unreachable node. For any other unconditional write that this replica has no
-/// record of, it is about 2 seconds, because a damaged replica never responds although its node is
-/// reachable.
+/// lookup needs an unreachable node. For any other write that this replica has no record of, it is
+/// about 2 seconds, because a damaged replica never responds although its node is reachable.
 record RetryLookupTimeLimit(long untilNanos, Rejection rejection) {
   /// The time limit for the lookup of a write that was delayed in transit. It is short because the
   /// client knows whether it has sent another attempt, so rejecting the write is faster than

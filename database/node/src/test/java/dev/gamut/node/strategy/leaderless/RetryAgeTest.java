@@ -184,6 +184,15 @@ final class RetryAgeTest {
   }
 
   @Test
+  void aConditionalRetryIsReturnedToItsClientIfReachableReplicasDoNotRespond() {
+    Operation delete =
+        new Operation.Delete(Key.of("k").encodedKey(PartitionBy.RANGE), new Condition.Present());
+    home.replica().handle(call(put(SECOND).with(delete)));
+    pass(21);
+    assertEquals(List.of(Result.Refused.LOOKUP_BLOCKED), answers);
+  }
+
+  @Test
   void aRetryNearItsDeadlineWaitsForTheOtherReplicasUntilThen() {
     NodeCall retry = call(put(SECOND));
     pass(31);
