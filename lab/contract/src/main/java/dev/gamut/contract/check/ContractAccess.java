@@ -171,6 +171,10 @@ final class ContractAccess {
     return mutation == null ? Request.Guard.NONE : mutation.guard();
   }
 
+  boolean isOfRangeDelete() {
+    return call.request() instanceof Request.Write write && write.form() == Request.Form.RANGE;
+  }
+
   boolean isConditional() {
     return guard() == Request.Guard.ABSENT
         || guard() == Request.Guard.PRESENT

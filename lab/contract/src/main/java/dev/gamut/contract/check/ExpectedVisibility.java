@@ -333,7 +333,8 @@ final class ExpectedVisibility {
     }
     Guarantee seen = of(write).must.get(older);
     if (policy == WriteResolutionPolicy.LAST_WRITER_WINS) {
-      if (isLater(write, older)) {
+      // Trade-off 2: a range delete writes nothing for a key whose value it does not see.
+      if (isLater(write, older) && (seen != null || !write.isOfRangeDelete())) {
         return policy.guarantee;
       }
       return seen == Guarantee.SESSIONS || write.guard() != Request.Guard.NONE ? seen : null;

@@ -96,9 +96,7 @@ final class PermittedResults {
 
   /// A range delete writes only to the items that its scan returns, which excludes expired ones.
   private static boolean maySkipAsExpired(ContractAccess write, ContractAccess value) {
-    return write.call.request() instanceof Request.Write request
-        && request.form() == Request.Form.RANGE
-        && value.earliestExpiry < write.end;
+    return write.isOfRangeDelete() && value.earliestExpiry < write.end;
   }
 
   private List<Guarantee> whyStale(ContractAccess value, Set<ContractAccess> removable) {

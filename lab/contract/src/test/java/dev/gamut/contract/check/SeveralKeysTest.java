@@ -108,4 +108,19 @@ final class SeveralKeysTest {
     script.time += 60_000;
     script.assertViolatedBy(violated, () -> script.get("", "a"));
   }
+
+  @Test
+  void aRangeDeleteCanLeaveAnUnconvergedWriteOfAnotherSite() {
+    script = new Script("strategy=multi-leader", "conflict=last-writer-wins");
+    script.key = "k2";
+    script.use("n2", "regular");
+    script.put("a");
+    script.time += 5_000;
+    script.use("n1", "regular");
+    write(Form.RANGE, Action.DELETE, "");
+    script.time += 60_000;
+    script.get("", "a");
+    write(Form.RANGE, Action.DELETE, "");
+    script.assertViolatedBy(Guarantee.LAST_WRITER_WINS, () -> script.get("", "a"));
+  }
 }
