@@ -47,7 +47,7 @@ public record RestoredIndexes(boolean replaces, Set<String> skipped) {
         }
         requireSupported(each.getValue().spec().named(table), index, catalog);
         if (each.getValue().indexes().stream().noneMatch(index::hasDefinitionOf)) {
-          notes.accept("the unique index " + name + " is not in the backup, but is kept");
+          notes.accept(describeKept(table, index, each.getValue()));
         }
         indexes.add(index);
       }
@@ -61,12 +61,37 @@ public record RestoredIndexes(boolean replaces, Set<String> skipped) {
     return targets;
   }
 
+  /// Describes a unique index of the current table that the backup lacks.
+  ///
+  /// @throws BackupException if it would displace another unique index of the backup
+  private static String describeKept(String table, SavedIndex kept, TableBackup saved) {
+    String name = GlobalIndex.tableName(table, kept.name());
+    for (SavedIndex other : saved.indexes()) {
+      if (!other.name().equals(kept.name())) {
+        continue;
+      }
+      if (other.isUnique()) {
+        throw BackupException.refused(
+            Text.format(
+                "the unique index %s has the fields %s in the backup, but %s in the current table",
+                name, other.fields(), kept.fields()),
+            Text.format(
+                "To restore that of the backup, run `gamut index drop %s %s` first. %s",
+                table, kept.name(), howToSkip(table, kept)));
+      }
+      return Text.format(
+          "the unique index %s is kept instead of the backup's index of that name, on %s",
+          name, other.fields());
+    }
+    return "the unique index " + name + " is not in the backup, but is kept";
+  }
+
   /// Fails if a table that is about to be replaced has gained a unique index since [#select].
   public void requireKept(Table previous, TableBackup target, Catalog catalog) {
     for (SavedIndex index : uniqueIndexes(catalog, previous)) {
       String name = GlobalIndex.tableName(previous.name(), index.name());
       if (!skipped.contains(name) && target.indexes().stream().noneMatch(index::hasDefinitionOf)) {
-        throw BackupException.refused(
+        throw BackupException.unavailable(
             "the unique index " + name + " was created during the restore", "");
       }
     }

@@ -115,6 +115,23 @@ final class UniqueIndexRestoreTest {
   }
 
   @Test
+  void aReplacementLosesNeitherOfTwoUniqueIndexesWithOneName() {
+    Table table = create(TableSpec.consensus("redefined"), 1, 2);
+    table.openUniqueIndex(INDEX, "seat");
+    on.run("backup", backups, "redefined");
+    table.dropIndex(INDEX);
+    table.openUniqueIndex(INDEX, "row");
+    assertFails(
+        1,
+        "[seat] in the backup, but [row] in the current table",
+        on.attempt("restore", backups, "redefined", "--replace"));
+
+    on.run("index", "drop", "redefined", INDEX);
+    on.run("restore", backups, "redefined", "--replace");
+    assertTaken(on, "redefined", 1, "k0");
+  }
+
+  @Test
   void duplicatesStopARestoreUntilTheIndexIsSkipped() {
     Table table = create(TableSpec.consensus("twice"), 7, 7, 8);
     on.run("backup", backups, "twice");
