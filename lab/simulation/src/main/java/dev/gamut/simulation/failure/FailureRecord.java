@@ -136,7 +136,7 @@ final class FailureRecord {
     expect("modified", "yes|no|unknown", "yes, no or unknown", problems);
     expect(
         "command",
-        "(\\./)?gamut (simulate --seed -?\\d+|test -).*",
+        "(\\./)?gamut ((lab )?simulate (contract )?--seed -?\\d+|test -).*",
         "the replay command",
         problems);
     expect("message", ".+", "the failure message", problems);
