@@ -28,6 +28,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -50,8 +51,9 @@ import org.jspecify.annotations.Nullable;
 ///     reject   save a record that cannot be written for a later import ([Rejects]), and report the
 ///              first few with their line numbers
 ///
-/// The last record of a key wins, because a key is never in two batches in flight. The import is
-/// not atomic: if it fails, the records already written remain.
+/// The last accepted record of a key wins, because a key is never in two batches in flight. Of its
+/// records in one batch, the others are sent only if that one is rejected. The import is not
+/// atomic: if it fails, the records already written remain.
 public final class ImportRun {
   /// The reply for a record that is deliberately not written.
   static final Reply SKIPPED = Reply.Failed.of(Failure.Reason.LIMIT, "skipped");
@@ -115,8 +117,14 @@ public final class ImportRun {
       long ttlMillis,
       boolean ifAbsent) {}
 
-  /// @param records how many there were of this key in a row: only the last is written
-  private record Line(Wanted wanted, ImportRecord entry, int records) {}
+  /// @param others the key's other records in the batch, in the order in which they take the place
+  ///   of a rejected one. They all share this queue
+  private record Line(Wanted wanted, ImportRecord entry, Deque<Line> others) {}
+
+  /// The records of a batch that were not written.
+  ///
+  /// @param blocked those that violate a unique index, but may succeed once others are written
+  private record Failures(Map<Line, DuplicateValue> blocked, Map<Line, String> rejected) {}
 
   /// @param share what part of the file was read by then
   private record UnderWay(List<Line> lines, double share, CompletableFuture<List<Reply>> answer) {}
@@ -179,17 +187,19 @@ public final class ImportRun {
       reject(entry, error);
       return;
     }
-    if (!plan.ifAbsent()) {
-      repeated.add(wanted.key(), entry.line());
-    } else if (batch.containsKey(wanted.key())) {
-      skipped++;
-      return;
-    }
     while (keysUnderWay.contains(wanted.key())) {
       settle(underWay.removeFirst());
     }
-    Line before = batch.remove(wanted.key());
-    batch.put(wanted.key(), new Line(wanted, entry, before == null ? 1 : before.records() + 1));
+    Line before = batch.get(wanted.key());
+    Line line = new Line(wanted, entry, before == null ? new ArrayDeque<>(0) : before.others());
+    if (before == null) {
+      batch.put(wanted.key(), line);
+    } else if (plan.ifAbsent()) {
+      line.others().addLast(line);
+    } else {
+      line.others().addFirst(batch.remove(wanted.key()));
+      batch.put(wanted.key(), line);
+    }
     batchBytes += entry.text().length();
     if (batch.size() == BATCH || batchBytes > BATCH_BYTES) {
       send(read);
@@ -244,16 +254,36 @@ public final class ImportRun {
     }
   }
 
+  private void settle(UnderWay sent) throws IOException, InterruptedException {
+    Map<Line, String> rejected = new TreeMap<>(LINE_ORDER);
+    List<Line> next = sent.lines();
+    for (boolean isFirst = true; !next.isEmpty(); isFirst = false) {
+      Map<Line, String> round = writeAll(next, isFirst ? sent.answer() : write(next));
+      rejected.putAll(round);
+      next =
+          round.keySet().stream().map(it -> it.others().poll()).filter(Objects::nonNull).toList();
+    }
+    for (Map.Entry<Line, String> each : rejected.entrySet()) {
+      reject(each.getKey().entry(), each.getValue());
+    }
+    sent.lines().forEach(line -> keysUnderWay.remove(line.wanted().key()));
+    share = sent.share();
+  }
+
+  /// Waits for records, and returns the rejected ones with their reasons.
+  ///
   /// Records are written concurrently, so one can overtake the earlier record that frees its unique
   /// value. Each duplicate is therefore resent once all earlier records have ended, and again
   /// whenever that rewrites the document that blocks it.
-  private void settle(UnderWay sent) throws IOException, InterruptedException {
+  private Map<Line, String> writeAll(List<Line> sent, CompletableFuture<List<Reply>> answer)
+      throws InterruptedException {
     Map<Line, DuplicateValue> blocked = new TreeMap<>(LINE_ORDER);
-    complete(sent.lines(), sent.answer(), blocked);
+    Failures failures = new Failures(blocked, new TreeMap<>(LINE_ORDER));
+    complete(sent, answer, failures);
     List<Line> again = List.copyOf(blocked.keySet());
     while (!again.isEmpty()) {
       again.forEach(blocked::remove);
-      complete(again, write(again), blocked);
+      complete(again, write(again), failures);
       Set<Key> rewritten = new HashSet<>();
       again.stream()
           .filter(line -> !blocked.containsKey(line))
@@ -264,54 +294,49 @@ public final class ImportRun {
               .map(Map.Entry::getKey)
               .toList();
     }
-    for (Map.Entry<Line, DuplicateValue> each : blocked.entrySet()) {
-      reject(each.getKey().entry(), each.getValue().reason());
-    }
-    sent.lines().forEach(line -> keysUnderWay.remove(line.wanted().key()));
-    share = sent.share();
+    blocked.forEach((line, duplicate) -> failures.rejected().put(line, duplicate.reason()));
+    return failures.rejected();
   }
 
-  /// Retries records until each is written, rejected, or added to `blocked`.
-  private void complete(
-      List<Line> sent, CompletableFuture<List<Reply>> answer, Map<Line, DuplicateValue> blocked)
-      throws IOException, InterruptedException {
-    List<Line> left = settle(sent, join(answer), blocked);
+  /// Retries records until each is written, skipped, or added to `failures`.
+  private void complete(List<Line> sent, CompletableFuture<List<Reply>> answer, Failures failures)
+      throws InterruptedException {
+    List<Line> left = settle(sent, join(answer), failures);
     long pause = PAUSE_MILLIS;
     while (!left.isEmpty()) {
       TimeUnit.MILLISECONDS.sleep(pause);
       int before = left.size();
-      left = settle(left, join(write(left)), blocked);
+      left = settle(left, join(write(left)), failures);
       pause = left.size() < before ? PAUSE_MILLIS : Math.min(PAUSE_MILLIS_MAX, 2 * pause);
     }
   }
 
   /// @return what is to be sent again
-  private List<Line> settle(List<Line> sent, List<Reply> replies, Map<Line, DuplicateValue> blocked)
-      throws IOException {
+  private List<Line> settle(List<Line> sent, List<Reply> replies, Failures failures) {
     List<Line> again = new ArrayList<>();
     Reply obstacle = null;
     for (int i = 0; i < sent.size(); i++) {
       Line line = sent.get(i);
       Reply reply = replies.get(i);
       if (reply instanceof Reply.Written(Outcome.Applied _, _)) {
-        var _ = written.addAndGet(line.records());
+        countWritten(line);
         progressed = System.nanoTime();
       } else if (reply.equals(SKIPPED)) {
-        skipped++;
+        skipped += 1 + line.others().size();
         progressed = System.nanoTime();
       } else if (reply instanceof Reply.Written(Outcome.Impossible(_, String reason), _)) {
         progressed = System.nanoTime();
         DuplicateValue duplicate = DuplicateValue.parse(reason);
         if (duplicate == null) {
-          reject(line.entry(), reason);
+          failures.rejected().put(line, reason);
         } else {
-          blocked.put(line, duplicate);
+          failures.blocked().put(line, duplicate);
         }
       } else if (isPassing(reply)) {
         again.add(line);
         obstacle = reply;
       } else if (isForThisOneOnly(reply)) {
-        reject(line.entry(), ((Reply.Failed) reply).failure().message());
+        failures.rejected().put(line, ((Reply.Failed) reply).failure().message());
       } else {
         throw new ImportException(reply);
       }
@@ -320,6 +345,20 @@ public final class ImportRun {
       throw new ImportException(obstacle);
     }
     return again;
+  }
+
+  /// Counts a written record, and the other records of its key that it made unnecessary.
+  private void countWritten(Line line) {
+    if (plan.ifAbsent()) {
+      var _ = written.incrementAndGet();
+      skipped += line.others().size();
+      return;
+    }
+    var _ = written.addAndGet(1L + line.others().size());
+    for (Line earlier : line.others().reversed()) {
+      repeated.add(line.wanted().key(), earlier.entry().line());
+    }
+    repeated.add(line.wanted().key(), line.entry().line());
   }
 
   /// Whether it may go better later. Repeating what was perhaps written does no harm.

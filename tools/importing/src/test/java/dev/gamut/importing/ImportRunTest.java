@@ -27,6 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ImportRunTest {
   private static final Reply WRITTEN = new Reply.Written(new Outcome.Applied(Version.NONE), null);
@@ -151,6 +153,32 @@ final class ImportRunTest {
     }
     assertEquals(List.of("line 2: " + new DuplicateValue("by-n", Key.of("1")).reason()), said);
     assertEquals(record(3, 1), Files.readString(file));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRejectedRecordDoesNotDisplaceAValidOneOfItsKey(boolean ifAbsent)
+      throws IOException, InterruptedException {
+    Unique table = new Unique();
+    assertEquals(2, write(table, 0, record(1, 1), record(2, 2)));
+    List<String> records = List.of(record(3, 1), record(3, 2), record(3, 3));
+    List<String> lines = ifAbsent ? records : records.reversed();
+    Path file = folder.resolve("duplicates");
+    try (Rejects rejects =
+        new Rejects(file, Bytes.EMPTY, ImportRecord::text, UncheckedIOException::new)) {
+      ImportRun run =
+          new ImportRun(table, new ImportRun.Plan("id", null, 0, 0, ifAbsent), rejects, _ -> {});
+      for (int i = 0; i < lines.size(); i++) {
+        run.add(ImportRecord.of(i + 1, Bytes.utf8(lines.get(i))), -1);
+      }
+      run.finish(-1);
+      assertEquals(
+          List.of(1L, 0L, 0L), List.of(run.written(), run.skipped(), run.repeated().replaced()));
+    }
+    assertEquals(Key.of("3"), table.owners.get(":3}"));
+    assertEquals(
+        ifAbsent ? record(3, 1) + record(3, 2) : record(3, 2) + record(3, 1),
+        Files.readString(file));
   }
 
   @Test
