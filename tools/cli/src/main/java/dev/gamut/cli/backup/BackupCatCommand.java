@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Print the items of a table in a backup.",
       "",
-      "The output has one item per line, in key order, and can be read by `gamut import`."
+      "The output has one item per line, in scan order, and can be read by `gamut import`."
           + " No cluster"
           + " is needed."
     },
@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
       "  gamut backup cat s3://bucket/gamut orders --at '1 hour ago' --key-file backup.key",
       "",
       "Exit codes: 0 printed; 1 there is no suitable backup, or it is damaged; 4 the backup is"
-          + " incomplete, or the location cannot be read."
+          + " incomplete, a later one was skipped for --at, or the location cannot be read."
     })
 final class BackupCatCommand extends RepositoryCommand {
   private static final int OUTPUT_BYTES = 1 << 20;
