@@ -11,6 +11,7 @@ import dev.gamut.io.Loop;
 public final class CachedClock {
   private final Clock clock;
   private final Loop loop;
+  private final Loop consistentLoop = new ConsistentLoop();
   private final Runnable requestTurnEnd;
   private final CorrectedTime corrected = new CorrectedTime();
   private boolean isRead;
@@ -29,6 +30,13 @@ public final class CachedClock {
 
   public long monotonicNanos() {
     return now().monotonicNanos();
+  }
+
+  /// Returns the loop for code that reads this clock. Its timers never see a time before the one
+  /// for which they were scheduled. The loop itself runs them by the actual time, which can be
+  /// later than the one that an earlier event of the same iteration has cached.
+  public Loop loop() {
+    return consistentLoop;
   }
 
   /// Reads [Clock#bootNanos]. It is never cached, because the thread may have been paused.
@@ -86,6 +94,38 @@ public final class CachedClock {
 
   public void invalidate() {
     isRead = false;
+  }
+
+  private final class ConsistentLoop implements Loop {
+    @Override
+    public Timer schedule(long atNanos, Runnable task) {
+      return loop.schedule(
+          atNanos,
+          () -> {
+            isRead &= now.monotonicNanos() >= atNanos;
+            task.run();
+          });
+    }
+
+    @Override
+    public void post(Runnable task) {
+      loop.post(task);
+    }
+
+    @Override
+    public void atTurnEnd(Runnable task) {
+      loop.atTurnEnd(task);
+    }
+
+    @Override
+    public boolean isCurrent() {
+      return loop.isCurrent();
+    }
+
+    @Override
+    public long workedNanos() {
+      return loop.workedNanos();
+    }
   }
 
   /// The wall-clock time that one loop's replicas use: this machine's clock, corrected if the

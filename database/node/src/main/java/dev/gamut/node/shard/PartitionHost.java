@@ -166,7 +166,7 @@ public final class PartitionHost implements ReplicaHost {
 
   @Override
   public Loop loop() {
-    return shard.loop();
+    return shard.time().loop();
   }
 
   @Override
