@@ -21,6 +21,7 @@ import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.Level;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
@@ -238,9 +239,13 @@ public final class TableCommand implements Runnable {
         String now = degradation.isOn() ? " (now, on " + degradation.where() + ")" : "";
         lines.add("  when overloaded: " + degradation.declared() + now);
       }
-      TableState.of(table)
-          .declaredOptions()
-          .forEach((option, value) -> lines.add("  " + TableOption.words(option) + ": " + value));
+      boolean isIndex = GlobalIndex.isTable(table.spec());
+      if (isIndex) {
+        lines.add("  index of: " + GlobalIndex.ownerOf(table.name()));
+      }
+      TableState.of(table).declaredOptions().entrySet().stream()
+          .filter(option -> !isIndex || TableOptions.isKnown(option.getKey()))
+          .forEach(it -> lines.add("  " + TableOption.words(it.getKey()) + ": " + it.getValue()));
       List<PartitionView> partitions = PartitionView.of(table, PartitionView.known(members));
       partitions.forEach(partition -> lines.add(partition.toText()));
       Map<String, Object> fields = TableText.fields(table.spec());

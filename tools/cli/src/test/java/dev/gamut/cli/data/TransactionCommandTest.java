@@ -106,6 +106,8 @@ final class TransactionCommandTest {
     node.run("table", "create", "users", "--replicas", "1");
     assertEquals(
         0, node.run("index", "create", "users", "by-n", "--field", "n", "--unique").exit());
+    String shown = node.run("table", "show", "users.by-n").out();
+    assertTrue(shown.contains("\n  index of: users\n") && !shown.contains("synchronous"), shown);
     node.run("put", "users", "ann", "{\"n\":1}");
     node.run("put", "users", "bob", "{\"n\":0}");
     String items =

@@ -14,7 +14,8 @@ public final class QuarantinedReplica extends UnresponsiveReplicaStub {
   private static final String HELP =
       "this was its only replica. Save the remaining data with `gamut export TABLE --skip-missing`,"
           + " and recover the table from a backup and that export (see"
-          + " docs/how-to/operate/recover.md)";
+          + " docs/how-to/operate/recover.md). If the partition is that of an index, drop the index"
+          + " instead, and create it again";
 
   private final NodeId node;
   private final String reason;
