@@ -11,13 +11,17 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.SelectiveRead;
+import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Context;
 import dev.gamut.model.Filter;
+import dev.gamut.model.Level;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.Quorums;
+import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.wire.RequestIntent;
@@ -46,6 +50,9 @@ public record RangeDelete(String table, ScanRange range, @Nullable Filter filter
 
   /// The number of consecutive attempts at a page that may find only items that keep changing.
   private static final int ATTEMPTS_MAX = 4;
+
+  /// How long a scan waits for more replicas than its table requires.
+  private static final long FULL_SCAN_NANOS = 1_500_000_000;
 
   private static final Reply CONTENDED =
       Reply.Failed.of(
@@ -119,7 +126,7 @@ public record RangeDelete(String table, ScanRange range, @Nullable Filter filter
           .thenCompose(
               reply ->
                   reply instanceof Reply.TableIs(Table table)
-                      ? client.apply(scan()).thenCompose(page -> scanned(table, page))
+                      ? scan(table.spec()).thenCompose(page -> scanned(table, page))
                       : completedFuture(again(0, reply)));
     }
 
@@ -137,14 +144,38 @@ public record RangeDelete(String table, ScanRange range, @Nullable Filter filter
       return new Progress(deleted, encode(position), error);
     }
 
-    private Call scan() {
+    /// With R + W ≤ N, finding every acknowledged write takes more replicas than the table
+    /// requires. If these do not respond soon, R suffice, as they do for the delete of one key.
+    private CompletableFuture<Reply> scan(TableSpec spec) {
+      ReadTerms all = terms.inRequest().withIntent(RequestIntent.ALL_ACKNOWLEDGED);
+      Quorums quorums = spec.quorums();
+      if (spec.strategy() != StrategyKind.LEADERLESS
+          || quorums.conditionalOnly()
+          || quorums.read() + quorums.write() > spec.replicaCount()) {
+        return scan(all);
+      }
+      long firstNanos = Math.clamp(terms.timeoutNanos() / 2, 1, FULL_SCAN_NANOS);
+      SessionView session = terms.session();
+      Level level = session != null && session.isSession() ? Level.session() : Level.eventual();
+      long restNanos = Math.max(1, terms.timeoutNanos() - firstNanos);
+      ReadTerms partial = new ReadTerms(level, false, quorums.read(), restNanos, session);
+      return scan(all.with(all.level(), firstNanos))
+          .thenCompose(
+              reply ->
+                  reply instanceof Reply.Failed(Failure why)
+                          && why.reason() == Failure.Reason.UNAVAILABLE
+                      ? scan(partial.withIntent(RequestIntent.INTERNAL))
+                      : completedFuture(reply));
+    }
+
+    private CompletableFuture<Reply> scan(ReadTerms read) {
       Bytes resume = position.equals(START) ? null : position.slice(1, position.length());
       PageRequest page = new PageRequest(delete.pageCount(), Limits.PAGE_SIZE_MAX, resume);
-      ReadTerms read = terms.inRequest().withIntent(RequestIntent.ALL_ACKNOWLEDGED);
       Filter filter = delete.filter();
-      return SelectiveRead.of(
-          new Call.Scan(delete.table(), delete.range(), page, read),
-          filter == null ? Selection.ALL : Selection.ALL.where(filter));
+      return client.apply(
+          SelectiveRead.of(
+              new Call.Scan(delete.table(), delete.range(), page, read),
+              filter == null ? Selection.ALL : Selection.ALL.where(filter)));
     }
 
     private CompletableFuture<Progress> scanned(Table table, Reply reply) {

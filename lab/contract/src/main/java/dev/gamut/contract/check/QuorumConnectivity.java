@@ -264,6 +264,11 @@ final class QuorumConnectivity {
   private int needed(Request.Write write, ContractTableSettings table) {
     int copies = write.quorum() > 0 && !table.isOrdered() ? write.quorum() : table.writeQuorum();
     if (write.form() == Request.Form.RANGE) {
+      if (table.strategy().equals("leaderless")
+          && !table.isConditionalOnly()
+          && table.readQuorum() + table.writeQuorum() <= table.replicas()) {
+        return Math.max(copies, table.readQuorum());
+      }
       // It first reads the range, including the conditional writes of a majority (trade-off 10).
       return Math.max(Math.max(copies, table.majority()), needed("regular", table));
     }

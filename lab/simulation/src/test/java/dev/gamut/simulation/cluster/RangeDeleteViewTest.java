@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -75,6 +76,19 @@ final class RangeDeleteViewTest {
     assertEquals(new Progress(1, null, null), page(send(sites.client), null, terms));
     sites.world.runFor(15 * SECOND);
     assertNull(sites.read("t", "k"));
+  }
+
+  @Test
+  void aTableWithoutOverlappingQuorumsNeedsOnlyThose() {
+    Quorums one = new Quorums(1, 1, false, ConflictPolicy.LAST_WRITER_WINS);
+    sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(one));
+    SimulatedApplicationClient local =
+        sites.warmClientsOf(List.of(FIRST), new Call.Delete("t", KEY, ALWAYS, TERMS)).getFirst();
+    sites.isolate(FIRST, local);
+    ThreeSites.write(local, new Call.Put("t", KEY, Value.text("v"), ALWAYS, TERMS));
+    sites.world.runFor(11 * SECOND);
+
+    assertEquals(new Progress(1, null, null), page(send(local), null, TERMS));
   }
 
   private static SessionMarks overflowed(SessionToken token) {
