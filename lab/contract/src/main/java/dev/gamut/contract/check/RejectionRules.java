@@ -213,6 +213,10 @@ final class RejectionRules {
       // The context or position is that of another table (24).
       return false;
     }
+    if (call.request() instanceof Request.Write write && write.form() == Request.Form.RANGE) {
+      // A restore writes every key (24), and thus contends with a delete of several pages (30).
+      return !timeline.ranDuring(call.start(), call.end(), Request.Verb.RESTORE);
+    }
     if (!(call.request() instanceof Request.Read read) || !read.keys().isEmpty()) {
       return true;
     }
