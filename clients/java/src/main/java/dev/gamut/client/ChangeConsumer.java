@@ -116,10 +116,15 @@ public final class ChangeConsumer {
     requireGiven(handler, "handler");
     try {
       ConsumerPositions positions = await(() -> new ConsumerPositions(gamut, name, table.name()));
+      ChangePosition first = from;
       while (true) {
-        Stage stage = await(() -> positions.stage(from));
+        ChangePosition start = first;
+        Stage stage = await(() -> positions.stage(start));
         if (!stage.table().isCut()) {
-          // A range table has no partitions before its first items.
+          // A range table has no partitions before its first items, which a later NOW would skip.
+          if (first.kind() == ChangePosition.Kind.NOW) {
+            first = ChangePosition.of(stage.table().id());
+          }
           scheduler.sleep(POLL.toNanos());
           continue;
         }
@@ -171,7 +176,8 @@ public final class ChangeConsumer {
   /// while no consumer with this name is running.
   ///
   /// A position from a consumer's change or exception covers one partition. The other partitions
-  /// keep their saved positions.
+  /// keep their saved positions. After a restart at [ChangePosition#NOW], the next run receives all
+  /// changes that were made after this method returned.
   ///
   /// @throws IllegalArgumentException if the position is from another table, or from an earlier
   ///   table with the same name

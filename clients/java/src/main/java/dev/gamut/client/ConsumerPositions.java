@@ -175,7 +175,8 @@ final class ConsumerPositions {
   }
 
   /// See [ChangeConsumer#restart].
-  void restart(ChangePosition position) {
+  void restart(ChangePosition wanted) {
+    ChangePosition position = resolve(wanted);
     Map<Key, ChangePosition> before = all();
     TableLineage lineage = lineage(position, before.values());
     dev.gamut.model.Table described = lineage.at(position);
@@ -187,11 +188,13 @@ final class ConsumerPositions {
     }
     Documents<String> saved = positions.as(Codec.text());
 
-    if (TableLineage.hasPredecessor(lineage.newest().spec())
+    // A range table has no partitions before its first items, so only the stage can be saved.
+    if (!described.isCut()
+        || TableLineage.hasPredecessor(lineage.newest().spec())
         || before.values().stream().anyMatch(each -> lineage.at(each) == null)) {
       before.forEach(
           (key, each) -> {
-            if (position.partitions().isEmpty()
+            if (wanted.partitions().isEmpty()
                 || lineage.at(each) == null
                 || RestoreUndoMark.invalidates(each, lineage)) {
               saved.delete(key);
@@ -207,6 +210,16 @@ final class ConsumerPositions {
       } else if (position.partitions().containsKey(id)) {
         saved.put(key(i), position.of(id).toString());
       }
+    }
+  }
+
+  /// Replaces [ChangePosition#NOW], which if saved would skip the changes before the next run.
+  private ChangePosition resolve(ChangePosition position) {
+    if (position.kind() != ChangePosition.Kind.NOW) {
+      return position;
+    }
+    try (Changes changes = gamut.table(table).changes(position)) {
+      return changes.position();
     }
   }
 }

@@ -16,6 +16,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.testkit.GamutCluster;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -258,6 +259,68 @@ final class ConsumersTest {
     table.put("a", "1");
     assertEquals("1", seen.take());
     end(program);
+  }
+
+  @Test
+  void aRestartAtNowSkipsOnlyEarlierChanges(Gamut gamut) throws InterruptedException {
+    Table table = gamut.openTable(TableSpec.consensus("skip").withPartitions(2).withChanges(DAY));
+    for (int i = 0; i < 10; i++) {
+      table.put("k" + i, "earlier");
+    }
+    expectChangesAfterRestartAtNow(gamut.consumer("skip"), table);
+    expectChangesAfterRestartAtNow(gamut.consumer("skip"), table);
+  }
+
+  @Test
+  void aRestartAtNowAppliesToATableWithoutPartitions(Gamut gamut) throws InterruptedException {
+    Table table = openWithoutPartitions(gamut, "unsplit");
+    expectChangesAfterRestartAtNow(gamut.consumer("unsplit").from(ChangePosition.NOW), table);
+  }
+
+  private static Table openWithoutPartitions(Gamut gamut, String name) {
+    Table table =
+        gamut.openTable(TableSpec.consensus(name).withPartitions(2).byRange().withChanges(DAY));
+    assertFalse(table.lineage().newest().isCut());
+    return table;
+  }
+
+  private static void expectChangesAfterRestartAtNow(ChangeConsumer consumer, Table table)
+      throws InterruptedException {
+    consumer.restart(table, ChangePosition.NOW);
+    for (int i = 0; i < 10; i++) {
+      table.put("k" + i, "later");
+    }
+    BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+    Thread program = start(consumer, table, change -> seen.add(change.text().orElse("-")));
+    try {
+      for (int i = 0; i < 10; i++) {
+        assertEquals("later", seen.poll(30, TimeUnit.SECONDS));
+      }
+    } finally {
+      end(program);
+    }
+    table.put("k0", "earlier");
+  }
+
+  @Test
+  void aConsumerFromNowReceivesTheFirstItemsOfARangeTable(Gamut gamut) throws InterruptedException {
+    Table table = openWithoutPartitions(gamut, "first");
+    BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+    ChangeConsumer consumer = gamut.consumer("first").from(ChangePosition.NOW);
+    Thread program = start(consumer, table, change -> seen.add(change.text().orElse("-")));
+    try {
+      Await.until(() -> isPolling(program));
+      table.put("a", "1");
+      assertEquals("1", seen.poll(30, TimeUnit.SECONDS));
+    } finally {
+      end(program);
+    }
+  }
+
+  /// Returns whether a consumer has found its table without partitions, and waits for them.
+  private static boolean isPolling(Thread program) {
+    return Arrays.stream(program.getStackTrace())
+        .anyMatch(frame -> frame.getMethodName().equals("sleep"));
   }
 
   @Test
