@@ -1,9 +1,10 @@
 """Tests of typed documents and of the types of numbers."""
 
+from collections import deque
 from dataclasses import dataclass, field, make_dataclass
 from datetime import UTC, date, datetime
 from decimal import Decimal
-from enum import Enum
+from enum import Enum, IntEnum
 from threading import Event, Timer
 from typing import Any, Final, Generic, Literal, NamedTuple, NotRequired, TypedDict, TypeVar
 from uuid import UUID, uuid4
@@ -20,6 +21,10 @@ T = TypeVar("T")
 
 class State(Enum):
     OPEN = "open"
+
+
+class Size(IntEnum):
+    SMALL = 1
 
 
 @dataclass
@@ -91,6 +96,11 @@ class Account(pydantic.BaseModel):
         (Literal[State.OPEN, 1], State.OPEN),
         (Literal[State.OPEN, 1], 1),
         (Account, Account(key="s3cret")),
+        (dict[Size, int], {Size.SMALL: 1}),
+        (dict[float, int], {1.5: 1}),
+        (dict[bool, int], {True: 1}),
+        (dict[int, int], {-1: 1}),
+        (dict[str, int], {"1": 1}),
     ],
 )
 def test_a_field_is_read_as_it_was_written(kind: Any, value: Any, integers: str) -> None:
@@ -98,6 +108,57 @@ def test_a_field_is_read_as_it_was_written(kind: Any, value: Any, integers: str)
     document = _json.decoder(None, integers)(_json.dumps(model(value)))
     found = _models.from_json(document, model).field
     assert (type(found), found) == (type(value), value)
+
+
+def stored(kind: Any, value: Any, default: Any = ..., **config: Any) -> Any:
+    """Returns the document of a Pydantic model with one field, which must be read back equal."""
+    model = pydantic.create_model("Model", __config__=config, x=(kind, default))
+    written = model.model_validate({"x": value}, by_name=True)
+    document = _json.loads(_json.dumps(written))
+    assert _models.from_json(document, model) == written
+    return document
+
+
+@pytest.mark.parametrize(
+    ("kind", "value", "expected"),
+    [
+        (pydantic.SecretBytes, b"pw", "pw"),
+        (pydantic.SecretBytes, b"", ""),
+        (set[pydantic.SecretStr], {"pw"}, ["pw"]),
+        (deque[pydantic.SecretStr], ["pw"], ["pw"]),
+        (set[tuple[int, pydantic.SecretStr]], {(1, "pw")}, [[1, "pw"]]),
+        (set[datetime], {AT}, ["2027-03-01T12:00:00.100000000Z"]),
+        (deque[datetime], [AT], ["2027-03-01T12:00:00.100000000Z"]),
+        (frozenset[Decimal], {Decimal("1.5")}, [1.5]),
+        (set[bytes], {b"a"}, ["a"]),
+    ],
+)
+def test_secrets_times_and_decimals_are_restored(kind: Any, value: Any, expected: Any) -> None:
+    assert stored(kind, value) == {"x": expected}
+
+
+def test_a_pydantic_model_that_would_lose_data_is_rejected() -> None:
+    for value in (float("nan"), {"a": [float("inf")]}):
+        with pytest.raises(ValueError, match="JSON"):
+            stored(Any, value)
+    with pytest.raises(TypeError, match="val_json_bytes"):
+        stored(pydantic.SecretBytes, b"pw", ser_json_bytes="base64", val_json_bytes="base64")
+    for alias in ({"serialization_alias": "X"}, {"validation_alias": "X"}):
+        with pytest.raises(TypeError, match="read back"):
+            stored(int, 1, pydantic.Field(0, **alias))
+    inner = pydantic.create_model("Inner", y=(int, pydantic.Field(0, serialization_alias="Y")))
+    with pytest.raises(TypeError, match="read back"):
+        stored(list[inner], [{"y": 1}])
+
+
+def test_an_alias_that_is_read_back_is_accepted() -> None:
+    either = pydantic.AliasChoices("old", "X")
+    both = pydantic.Field(0, serialization_alias="X", validation_alias=either)
+    assert stored(int, 1, both) == {"X": 1}
+    assert stored(int, 1, pydantic.Field(0, validation_alias="X"), populate_by_name=True) == {
+        "x": 1
+    }
+    assert stored(int, 0, pydantic.Field(0, serialization_alias="X", exclude=True)) == {}
 
 
 def test_a_dataclass_is_returned_by_every_read(gamut_db: Client) -> None:

@@ -1,11 +1,13 @@
 """Converts dataclasses and Pydantic models to and from JSON values. Pydantic is not imported."""
 
 import dataclasses
-from collections import abc
+from collections import abc, deque
 from datetime import date, datetime
 from decimal import Decimal
 from enum import Enum
 from functools import cache
+from json import loads
+from math import isfinite
 from types import NoneType, UnionType
 from typing import (
     Any,
@@ -23,6 +25,7 @@ from uuid import UUID
 from ._keys import sortable_text
 
 _NUMBERS = (int, float, Decimal)
+_MASK = "**********"
 
 
 def _is_pydantic(kind: Any) -> bool:
@@ -45,26 +48,111 @@ def to_json(value: Any) -> Any:
     if isinstance(value, Enum):
         return value.value
     if _is_pydantic(type(value)):
-        options = {"by_alias": True, "round_trip": True}
-        return _sortable(value.model_dump(**options), value.model_dump(mode="json", **options))
+        return _pydantic_json(value)
     if dataclasses.is_dataclass(type(value)):
         return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
     raise TypeError(f"a {type(value).__name__} cannot be stored as JSON")
 
 
-def _sortable(original: Any, json: Any) -> Any:
-    """Restores the instants and decimals in Pydantic's JSON, whose strings do not sort, and the
-    secrets, which it masks."""
-    if hasattr(original, "get_secret_value") and json == str(original):
-        secret = original.get_secret_value()
-        return secret.decode() if isinstance(secret, bytes) else secret
-    if isinstance(original, datetime | Decimal) and isinstance(json, str):
-        return original
+def _pydantic_json(value: Any) -> Any:
+    model: type = type(value)
+    _check_aliases(model)
+    options = {"by_alias": True, "round_trip": True}
+    return _restored(value.model_dump(**options), value.model_dump(mode="json", **options), model)
+
+
+def _schemas(schema: Any, config: dict[str, Any]) -> abc.Iterator[tuple[Any, dict[str, Any]]]:
+    """Yields each part of a Pydantic core schema, with the configuration that applies to it."""
+    if isinstance(schema, dict):
+        if isinstance(schema.get("type"), str):  # Otherwise the keys are names of fields.
+            config = schema.get("config", config)
+            yield schema, config
+            schema = {k: v for k, v in schema.items() if k not in ("default", "metadata")}
+        schema = list(schema.values())
+    if isinstance(schema, list | tuple):
+        for each in schema:
+            yield from _schemas(each, config)
+
+
+@cache
+def _check_aliases(model: Any) -> None:
+    """Rejects a model with a field that would silently have its default when it is read."""
+    for schema, config in _schemas(getattr(model, "__pydantic_core_schema__", None), {}):
+        fields = schema["fields"] if schema["type"] in ("model-fields", "typed-dict") else {}
+        if schema["type"] == "dataclass-args":
+            fields = {each["name"]: each for each in schema["fields"]}
+        for name, field in fields.items():
+            stored = field.get("serialization_alias", name)
+            if not (field.get("serialization_exclude") or _is_read(stored, name, field, config)):
+                raise TypeError(
+                    f"field {name} in {model.__name__} would be stored as {stored!r}, from which it"
+                    " is not read back; use alias, or add that name to its validation_alias"
+                )
+
+
+def _is_read(member: str, name: str, field: dict[str, Any], config: dict[str, Any]) -> bool:
+    """Returns whether Pydantic validates a field from this member of a document."""
+    if member == name and (config.get("validate_by_name") or config.get("populate_by_name")):
+        return True
+    alias = field.get("validation_alias", name) if config.get("validate_by_alias", True) else name
+    return alias in (member, [member]) or (isinstance(alias, list) and [member] in alias)
+
+
+@cache
+def _decodes_bytes(model: Any) -> bool:
+    schemas = _schemas(getattr(model, "__pydantic_core_schema__", None), {})
+    return any(config.get("val_json_bytes", "utf8") != "utf8" for _, config in schemas)
+
+
+def _restored(original: Any, json: Any, model: type) -> Any:
+    """Restores the instants and decimals in Pydantic's JSON, whose strings do not sort, the
+    secrets, which it masks, and the floats that it replaces with null."""
+    if _is_altered(original, json):
+        return _unmasked(original, model)
     if isinstance(original, dict) and isinstance(json, dict) and len(original) == len(json):
-        return dict(zip(json, map(_sortable, original.values(), json.values()), strict=True))
-    if isinstance(original, list | tuple) and isinstance(json, list) and len(original) == len(json):
-        return list(map(_sortable, original, json))
+        members = zip(original.values(), json.items(), strict=True)
+        return {name: _restored(each, member, model) for each, (name, member) in members}
+    if not isinstance(json, list):
+        return json
+    if isinstance(original, list | tuple | deque) and len(original) == len(json):
+        return [_restored(each, other, model) for each, other in zip(original, json, strict=True)]
+    if isinstance(original, set | frozenset):
+        # The two can differ in order, so the elements cannot be restored one by one.
+        suspects = [
+            it for it in _leaves(original) if _is_altered(it, _MASK) or _is_altered(it, None)
+        ]
+        if any(_is_altered(each, other) for each in suspects for other in _leaves(json)):
+            return _unmasked(original, model)
     return json
+
+
+def _is_altered(original: Any, json: Any) -> bool:
+    if hasattr(original, "get_secret_value"):
+        return json in (_MASK, str(original))
+    if isinstance(original, float):
+        return json is None and not isfinite(original)
+    return isinstance(original, datetime | Decimal) and isinstance(json, str)
+
+
+def _leaves(value: Any) -> abc.Iterator[Any]:
+    if isinstance(value, list | tuple | set | frozenset):
+        for each in value:
+            yield from _leaves(each)
+    else:
+        yield value
+
+
+def _unmasked(value: Any, model: type) -> Any:
+    if isinstance(value, tuple | set | frozenset):
+        return [_unmasked(each, model) for each in value]
+    if not hasattr(value, "get_secret_value"):
+        return value
+    secret = value.get_secret_value()
+    if isinstance(secret, bytes) and _decodes_bytes(model):
+        raise TypeError(
+            f"{model.__name__} sets val_json_bytes, so its SecretBytes need a serializer"
+        )
+    return secret.decode() if isinstance(secret, bytes) else secret
 
 
 @cache
@@ -113,10 +201,7 @@ def from_json(value: Any, kind: Any) -> Any:
     if origin in (dict, abc.Mapping):
         names, members = arguments or (Any, Any)
         pairs = _checked(value, kind, isinstance(value, dict)).items()
-        return {
-            from_json(int(name) if names is int else name, names): from_json(member, members)
-            for name, member in pairs
-        }
+        return {_from_name(name, names): from_json(member, members) for name, member in pairs}
     if hasattr(kind, "__supertype__"):  # A NewType.
         return from_json(value, kind.__supertype__)
     return _from_scalar(value, kind)
@@ -126,6 +211,17 @@ def _checked(value: Any, kind: Any, fits: bool) -> Any:
     if not fits:
         raise ValueError(f"expected {getattr(kind, '__name__', kind)}, not {type(value).__name__}")
     return value
+
+
+def _from_name(name: str, kind: Any) -> Any:
+    """Converts the key of a dictionary. JSON has turned a number or boolean into a string."""
+    try:
+        return from_json(name, kind)
+    except ValueError as error:
+        try:
+            return from_json(int(name) if kind is int else loads(name), kind)
+        except ValueError:
+            raise error from None
 
 
 def _from_union(value: Any, kinds: tuple[Any, ...]) -> Any:
