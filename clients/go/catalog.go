@@ -3,6 +3,7 @@ package gamutdb
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -93,7 +94,16 @@ func (c *Client) DropTableIfExists(ctx context.Context, name string) error {
 
 // changeCatalog sends a change to the catalog. An error with the tolerated code counts as success.
 func (c *Client) changeCatalog(ctx context.Context, method, target string, body any, tolerated string) error {
-	return c.sendJSON(ctx, c.catalogRequest(method, target, tolerated), body)
+	r := c.catalogRequest(method, target, tolerated)
+	// A retry could drop what another client has created again, or revert its later change.
+	r.isUnrepeatable = method != http.MethodPost
+	err := c.sendJSON(ctx, r, body)
+	if r.isUnrepeatable && tolerated != "" && errors.Is(err, ErrUnknownOutcome) {
+		if _, check := c.cluster.send(ctx, &request{method: http.MethodGet, target: target}); hasCode(check, tolerated) {
+			return nil
+		}
+	}
+	return err
 }
 
 func (c *Client) catalogRequest(method, target, tolerated string) *request {

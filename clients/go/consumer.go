@@ -304,6 +304,10 @@ func (r *partitionReader) readPage(ctx context.Context) error {
 	case err != nil:
 		return err
 	}
+	if r.position == Now {
+		// These are concurrent with Now. No position before them could be saved if a handler fails.
+		page.Changes = nil
+	}
 	for _, change := range page.Changes {
 		if isHandled, err := r.deliver(ctx, change); !isHandled {
 			return err

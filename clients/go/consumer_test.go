@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -22,11 +23,15 @@ type delivery struct {
 
 // startConsumer returns a function that stops the consumer and waits for it.
 func startConsumer(t *testing.T, handle gamutdb.ChangeHandler) (stop func()) {
+	return startConsumerAt(t, gamutdb.Start, handle)
+}
+
+func startConsumerAt(t *testing.T, start string, handle gamutdb.ChangeHandler) (stop func()) {
 	db, ended := gamuttest.New(t), make(chan struct{})
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() {
 		defer close(ended)
-		if err := db.Consumer("totals", gamutdb.ConsumerOptions{}).Run(ctx, db.Table("orders"), handle); err != nil {
+		if err := db.Consumer("totals", gamutdb.ConsumerOptions{Start: start}).Run(ctx, db.Table("orders"), handle); err != nil {
 			t.Error(err)
 		}
 	}()
@@ -107,6 +112,53 @@ func TestAFailedChangeIsRetriedAndSiblingsHoldBackTheSavedPosition(t *testing.T)
 	stop()
 	startConsumer(t, forward(2, deliveries))
 	expect("siblings", "last")
+}
+
+func TestARestartAtNowSkipsOnlyEarlierChanges(t *testing.T) {
+	orders, deliveries := ordersTable(t, 2), make(chan delivery, 100)
+	write := func(prefix string) {
+		for i := range 10 {
+			must(orders.Put(t.Context(), gamutdb.K(prefix+strconv.Itoa(i)), 1))
+		}
+	}
+	write("before")
+	check(gamuttest.New(t).Consumer("totals", gamutdb.ConsumerOptions{}).Restart(t.Context(), orders, gamutdb.Now))
+	write("after")
+	startConsumer(t, forward(1, deliveries))
+	for range 10 {
+		if received := receive(t, deliveries); !strings.HasPrefix(received.key, "after") {
+			t.Fatalf("%s was delivered", received.key)
+		}
+	}
+}
+
+func TestAConsumerThatStartsNowSavesAPositionBeforeItsFirstChange(t *testing.T) {
+	orders, saved := ordersTable(t, 1), gamuttest.New(t).Table("consumers")
+	key, entries := gamutdb.Key{Partition: "totals", Sort: "orders/0"}, make([]gamutdb.Entry, 200)
+	for i := range entries {
+		entries[i] = gamutdb.Entry{Key: gamutdb.K(strconv.Itoa(i)), Value: 1}
+	}
+	for range 5 {
+		var first sync.Once
+		found := make(chan error, 1)
+		stop := startConsumerAt(t, gamutdb.Now, func(ctx context.Context, _ gamutdb.ChangeEvent, _ *gamutdb.Lock) error {
+			first.Do(func() {
+				_, err := saved.Get(ctx, key)
+				found <- err
+			})
+			return nil
+		})
+		for len(found) == 0 && !t.Failed() {
+			must(orders.PutMany(t.Context(), entries))
+		}
+		if stop(); t.Failed() {
+			return
+		}
+		if err := <-found; err != nil {
+			t.Fatal(err)
+		}
+		must(saved.Delete(t.Context(), key))
+	}
 }
 
 func TestAConsumerAppearsInTheLagMetrics(t *testing.T) {

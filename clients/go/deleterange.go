@@ -11,7 +11,8 @@ import (
 
 // DeleteRange deletes the items of a range page by page, not atomically, and returns their number.
 // To delete all items, specify All instead of the zero Range. The token is empty, or the
-// Error.ResumeToken of an earlier call with the same range.
+// Error.ResumeToken of an earlier call with the same range. An empty Start, End or sort key prefix
+// does not restrict the range, so check one that comes from a variable.
 //
 // If the error matches ErrUnknownOutcome, the deletion is incomplete, and the number is a lower
 // bound. It is safe to resume or repeat it.
@@ -23,6 +24,9 @@ func (t *Table) DeleteRange(ctx context.Context, keys Range, token string) (int6
 func (s Selection) DeleteRange(ctx context.Context, keys Range, token string) (total int64, _ error) {
 	if s.isDescending || s.fields != nil {
 		return 0, invalid("Descending and Select do not apply to DeleteRange", nil)
+	}
+	if err := keys.checkDeleted(); err != nil {
+		return 0, err
 	}
 	query, err := s.parameters(s.table.scanSource(keys))
 	if err != nil {

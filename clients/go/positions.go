@@ -238,19 +238,31 @@ func (p positions) restart(ctx context.Context, position string) error {
 	if err != nil {
 		return err
 	}
+	parts := slices.Repeat([]string{position}, len(partitions))
+	if position == Now { // If it were saved, it would skip the changes before the next run.
+		for i, partition := range partitions {
+			page, err := p.feed.pollChanges(ctx, Now, partition, 0, 0)
+			if err != nil {
+				return err
+			}
+			if parts[i] = page.Position; generationOf(parts[i]) > generation {
+				return p.restart(ctx, Now) // A migration has just replaced the table.
+			}
+		}
+	}
 	before, err := p.all(ctx)
 	if err != nil {
 		return err
 	}
-	if err := p.replace(ctx, before, generation, partitions, position); err != nil {
+	if err := p.replace(ctx, before, generation, len(partitionIDs(position)) == 0, partitions, parts); err != nil {
 		return unknown("some positions may have been replaced, so repeat the restart: "+reasonOf(err), errors.Unwrap(err))
 	}
 	return nil
 }
 
 // replace orders its writes so that an interrupted restart repeats changes instead of skipping them.
-func (p positions) replace(ctx context.Context, before map[string]string, generation uint64, partitions []string, position string) error {
-	coversAll := len(partitionIDs(position)) == 0
+// parts has the position to save for each of the partitions.
+func (p positions) replace(ctx context.Context, before map[string]string, generation uint64, coversAll bool, partitions, parts []string) error {
 	var outdated []string
 	for name, each := range before {
 		if name != generationName && (coversAll || (0 < generationOf(each) && generationOf(each) < generation)) {
@@ -267,8 +279,8 @@ func (p positions) replace(ctx context.Context, before map[string]string, genera
 			return err
 		}
 	}
-	for _, partition := range partitions {
-		if err := p.put(ctx, partition, position); err != nil {
+	for i, partition := range partitions {
+		if err := p.put(ctx, partition, parts[i]); err != nil {
 			return err
 		}
 	}

@@ -64,13 +64,38 @@ func TestAParameterThatTheNodeIgnoresIsAnError(t *testing.T) {
 }
 
 func TestACatalogChangeWithALostResponseIsNotReportedAsRejected(t *testing.T) {
-	db := scripted(t, nil, "", refusal("no_such_table"), "", refusal("no_such_table"))
+	db := scripted(t, nil, "", "", refusal("no_such_table"))
 	if err := db.DropTable(t.Context(), "t"); !errors.Is(err, ErrUnknownOutcome) {
 		t.Errorf("DropTable returned %v", err)
 	}
 	if err := db.DropTableIfExists(t.Context(), "t"); err != nil {
 		t.Errorf("DropTableIfExists returned %v", err)
 	}
+}
+
+func TestADropOrAlterationIsNotRetriedAfterALostResponse(t *testing.T) {
+	// Each "{}" describes a table or index that another client has created again.
+	db, ctx := scripted(t, nil, "", "", "", "", "{}", "", "{}"), t.Context()
+	for i, err := range []error{
+		db.DropTable(ctx, "t"),
+		db.AlterTable(ctx, "t", TableOptions{"ttl": "1s"}),
+		db.Table("t").DropIndex(ctx, "i"),
+		db.DropTableIfExists(ctx, "t"),
+		db.Table("t").DropIndexIfExists(ctx, "i"),
+	} {
+		if !errors.Is(err, ErrUnknownOutcome) {
+			t.Errorf("call %d returned %v", i, err)
+		}
+	}
+}
+
+func TestATransactionRejectsAnItemWithSiblings(t *testing.T) {
+	db := scripted(t, nil, `{"items":[{"key":"k","siblings":[{"document":1},{"document":2}]}]}`)
+	err := db.Transact(t.Context(), func(tx *Tx) error {
+		_, err := tx.Scan(t.Context(), db.Table("t"), All())
+		return err
+	})
+	expectRejection(t, err, "does not support transactions")
 }
 
 func TestAnInterruptedRangeDeleteReportsWhereToResume(t *testing.T) {
@@ -118,6 +143,17 @@ func TestAnOptionThatDoesNotApplyIsRejectedInsteadOfIgnored(t *testing.T) {
 	expectRejection(t, err, "must not be empty")
 	err = scripted(t, nil).Transact(ctx, func(tx *Tx) error { tx.Delete(table, K("k"), ReturningOld(item)); return nil })
 	expectRejection(t, err, "do not apply to a transaction")
+}
+
+func TestARangeDeleteRejectsAnEmptySortStart(t *testing.T) {
+	table, ctx, keys := closedTable(t), t.Context(), Within("a", "").SortStart("")
+	_, err := table.DeleteRange(ctx, keys, "")
+	expectRejection(t, err, "SortStart must not be empty")
+	err = scripted(t, nil).Transact(ctx, func(tx *Tx) error {
+		_, err := tx.DeleteRange(ctx, table, keys)
+		return err
+	})
+	expectRejection(t, err, "SortStart must not be empty")
 }
 
 func TestFailedAttemptsAreLoggedWithoutTokensOrKeys(t *testing.T) {

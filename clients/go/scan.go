@@ -11,9 +11,9 @@ type Range struct {
 	// Start (inclusive) and End (exclusive) bound the partition keys of a range-partitioned table.
 	Start, End string
 
-	within             *Key
-	sortStart, sortEnd string
-	hasSortEnd, isAll  bool
+	within                          *Key
+	sortStart, sortEnd              string
+	hasSortStart, hasSortEnd, isAll bool
 }
 
 // All selects all keys. Unlike the zero Range, it is valid for DeleteRange.
@@ -24,7 +24,7 @@ func Within(partition, sortPrefix string) Range { return Range{within: &Key{part
 
 // SortStart narrows a range from Within to the sort keys that are at least start.
 func (r Range) SortStart(start string) Range {
-	r.sortStart = start
+	r.sortStart, r.hasSortStart = start, true
 	return r
 }
 
@@ -32,6 +32,15 @@ func (r Range) SortStart(start string) Range {
 func (r Range) SortEnd(end string) Range {
 	r.sortEnd, r.hasSortEnd = end, true
 	return r
+}
+
+// checkDeleted rejects an empty bound, which usually comes from an unset variable and widens the
+// range. For the other lower bounds, the empty string is the way to omit them.
+func (r Range) checkDeleted() error {
+	if r.hasSortStart && r.sortStart == "" {
+		return invalid("SortStart must not be empty in a range delete", nil)
+	}
+	return nil
 }
 
 // IndexRange selects items by the values of the indexed fields: strings, numbers or booleans.

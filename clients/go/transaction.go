@@ -310,13 +310,21 @@ func (tx *Tx) read(ctx context.Context, table string, keys []Key) (_ []*Sibling,
 	}
 	values := make([]*Sibling, len(keys))
 	for i, result := range results {
-		if result.Err == nil {
-			values[i] = &result.Item.Siblings[0]
-		} else if !errors.Is(result.Err, ErrNotFound) {
+		switch {
+		case errors.Is(result.Err, ErrNotFound):
+		case result.Err != nil:
 			return nil, result.Err
+		case len(result.Item.Siblings) > 1:
+			return nil, siblingsInTransaction(handle.name)
+		default:
+			values[i] = &result.Item.Siblings[0]
 		}
 	}
 	return values, nil
+}
+
+func siblingsInTransaction(table string) error {
+	return invalid("table "+table+" has siblings, so it does not support transactions", nil)
 }
 
 // requireUnchanged replaces the condition of a key that was read with one on its version.

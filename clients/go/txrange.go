@@ -52,6 +52,9 @@ func (tx *Tx) DeleteRange(ctx context.Context, from Selector, keys Range) (int64
 	if s.isDescending || s.fields != nil || s.limit != nil {
 		return 0, invalid("Descending, Select and Limit do not apply to DeleteRange", nil)
 	}
+	if err := keys.checkDeleted(); err != nil {
+		return 0, err
+	}
 	if keys.isAll == (keys.within != nil || keys.Prefix+keys.Start+keys.End != "") {
 		return 0, invalid("specify either a range of keys, or All for the whole table", nil)
 	}
@@ -103,6 +106,9 @@ func (tx *Tx) readRange(ctx context.Context, s Selection, from source, r *rangeR
 	for item, err := range s.Limit(limit).items(ctx, from) {
 		if err != nil {
 			return nil, err
+		}
+		if len(item.Siblings) > 1 {
+			return nil, siblingsInTransaction(r.Table)
 		}
 		items, r.keys = append(items, item), append(r.keys, item.Key)
 	}

@@ -543,6 +543,31 @@ class PythonTest(unittest.TestCase):
     def connect(self, connect, **options):
         return connect(self.address, credentials=self.cluster.credentials, **options)
 
+    def test_a_drop_or_alteration_is_not_retried_after_a_lost_response(self) -> None:
+        lost, table = error(504, "unknown_outcome", "timed out"), self.db.table("t")
+        for change in (
+            lambda: self.db.drop_table("t"),
+            lambda: self.db.drop_table("t", missing_ok=True),
+            lambda: self.db.alter_table("t", ttl="1s"),
+            lambda: table.drop_index("i"),
+            lambda: table.drop_index("i", missing_ok=True),
+        ):
+            self.cluster.calls.clear()
+            self.cluster.script = lambda _: lost if len(self.cluster.calls) == 1 else None
+            self.assertRaises(gamutdb.UnknownOutcomeError, change)
+            self.assertEqual(sum(call.method != "GET" for call in self.cluster.calls), 1)
+        missing = error(404, "no_such_table", "table t does not exist")
+        self.cluster.script = lambda call: missing if call.method == "GET" else lost
+        self.db.drop_table("t", missing_ok=True)
+
+    def test_a_transaction_rejects_an_item_with_siblings(self) -> None:
+        siblings = [{"document": 1}, {"document": 2}]
+        item = {"key": "k", "outcome": "done", "found": True, "siblings": siblings}
+        self.cluster.script = lambda _: (200, {"items": [item], "results": [item], "token": None})
+        for read in (lambda tx: tx.get_many("t", ["k"]), lambda tx: tx.scan("t")):
+            with self.assertRaisesRegex(gamutdb.RejectedError, "does not support transactions"):
+                self.db.transaction(read)
+
     def test_a_filter_or_position_that_nodes_would_ignore_is_rejected(self):
         table = self.db.table("t")
         scans = [{"sort_prefix": "2025"}, {"prefix": "a", "sort_prefix": "2025"}, {"end": ""}]

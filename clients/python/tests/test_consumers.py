@@ -83,6 +83,43 @@ def test_the_position_of_a_change_restarts_one_partition(gamut_db: Client, order
     assert consume(gamut_db, 1) == [11]
 
 
+@pytest.mark.parametrize("partition_by", ["hash", "range"])
+def test_a_restart_at_now_skips_only_earlier_changes(gamut_db: Client, partition_by: str) -> None:
+    orders = gamut_db.create_table("orders", changes="1h", partitions=2, partition_by=partition_by)
+    if partition_by == "hash":  # A range table has no partitions before its first item.
+        orders.put_many(dict.fromkeys(range(10), -1))
+    gamut_db.consumer("c").restart(orders, "now")
+    orders.put_many({i: i for i in range(10)})
+    assert sorted(consume(gamut_db, 10, start="now")) == list(range(10))
+
+
+def test_a_consumer_that_starts_now_saves_a_position_before_its_first_change(
+    gamut_db: Client,
+) -> None:
+    orders = gamut_db.create_table("orders", partitions=1, changes="1h")
+    saved, key = gamut_db.table("consumers"), ("c", "orders/0")
+
+    def write_until(handled: list[ChangeEvent]) -> None:
+        deadline = time.monotonic() + 60
+        while not handled and time.monotonic() < deadline:
+            orders.put_many(dict.fromkeys(range(20), 1))
+
+    def position_at_first_change() -> object:
+        found = []
+
+        def handler(_: ChangeEvent) -> None:
+            if not found:
+                found.append(saved.get(key))
+
+        with running(gamut_db, handler, start="now") as handled, ThreadPoolExecutor() as pool:
+            list(pool.map(write_until, [handled] * 4))
+        saved.delete(key)
+        return found[0]
+
+    # Only a concurrent write arrives with the response to "now", so this takes several attempts.
+    assert all(position_at_first_change() for _ in range(20))
+
+
 def test_a_failed_change_is_retried_in_order(gamut_db: Client, orders: Table) -> None:
     seen = gamut_db.create_table("seen", partitions=1)
 

@@ -1,6 +1,7 @@
 """Tests of ranges, filters, field conditions and operations on several keys."""
 
 from collections.abc import Iterable
+from enum import Enum
 from typing import Any
 
 import pytest
@@ -35,6 +36,11 @@ def test_a_query_has_pages_and_a_count(table: Table) -> None:
     assert table.query_count("by-n", **options) == 3
 
 
+def test_an_enum_is_a_bound_of_a_query(table: Table) -> None:
+    low, high = Enum("Level", {"LOW": 2, "HIGH": 4})
+    assert numbers(table.query("by-n", start=low, end=high)) == [2, 3]
+
+
 @pytest.mark.parametrize("where", [{}, None, {"n": {}}, {"n": {"field": "a"}}, {"n": {"like": 1}}])
 def test_an_invalid_filter_deletes_nothing(table: Table, where: Any) -> None:
     with pytest.raises((ValueError, RejectedError)):
@@ -47,6 +53,22 @@ def test_a_range_delete_needs_a_range(table: Table) -> None:
         table.delete_range()
     assert table.delete_range(within="ann", sort_start=2, where={"n": {"lt": 5}}) == 3
     assert table.delete_range(all=True) == 9
+
+
+@pytest.mark.parametrize("empty", ["", b""])
+def test_an_empty_bound_deletes_nothing(gamut_db: Client, table: Table, empty: Any) -> None:
+    def expect_rejection(**bounds: Any) -> None:
+        with pytest.raises(ValueError, match="must not be"):
+            table.delete_range(**bounds)
+        with pytest.raises(ValueError, match="must not be"):
+            gamut_db.transaction(lambda tx: tx.delete_range(table, **bounds))
+
+    for name in ("sort_prefix", "sort_start", "sort_end"):
+        expect_rejection(within="ann", **{name: empty})
+    for name in ("prefix", "within", "end"):
+        expect_rejection(all=True, **{name: empty})
+    expect_rejection(start=empty, end="b")
+    assert table.count(within="ann", sort_prefix=empty, sort_start=empty) == 12
 
 
 def test_a_write_has_a_field_condition_and_returns_the_item(table: Table) -> None:

@@ -1,4 +1,5 @@
 // Requests that change tables and indexes.
+import { hasCode, UnknownOutcomeError } from "./errors.js";
 import { stringify } from "./json.js";
 import type { Cluster, Request } from "./retry.js";
 import type { CallOptions } from "./values.js";
@@ -59,7 +60,10 @@ export function tablePath(name: string): string {
 /** Changes the catalog. Returns false if the node rejected the change with `acceptedCode`. */
 export async function changeCatalog(
   cluster: Cluster,
-  request: Pick<Request, "method" | "path" | "signal" | "acceptedCode" | "isWrite" | "startsJob">,
+  request: Pick<
+    Request,
+    "method" | "path" | "signal" | "acceptedCode" | "isWrite" | "isOnce" | "startsJob"
+  >,
   body?: object,
 ): Promise<boolean> {
   const timeoutMs = Math.max(TIMEOUT_MIN_MS, cluster.timeoutMs);
@@ -72,6 +76,26 @@ export async function changeCatalog(
     attemptTimeoutMs: timeoutMs,
   });
   return response.status < 300;
+}
+
+/** Drops a table or index. A lost attempt is not retried, because the name may be in use again. */
+export async function drop(
+  cluster: Cluster,
+  path: string,
+  missingCode: string,
+  { missingOk, signal }: DropOptions,
+): Promise<void> {
+  const acceptedCode = missingOk ? missingCode : undefined;
+  try {
+    await changeCatalog(cluster, { method: "DELETE", path, signal, acceptedCode, isOnce: true });
+  } catch (error) {
+    if (!(missingOk && error instanceof UnknownOutcomeError)) throw error;
+    const isMissing = await cluster.send({ method: "GET", path, headers: {}, signal }).then(
+      () => false,
+      (failure) => hasCode(failure, missingCode),
+    );
+    if (!isMissing) throw error;
+  }
 }
 
 /** Describes each of the wanted options that an existing table does not have. */

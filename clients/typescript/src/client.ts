@@ -5,6 +5,7 @@ import { abortable, isClientIterator, sleep } from "./cancellation.js";
 import {
   changeCatalog,
   differences,
+  drop,
   type DropOptions,
   type TableInfo,
   type TableOptions,
@@ -104,19 +105,15 @@ export class Client {
    */
   async alterTable(name: string, options: CallOptions & Record<string, unknown>): Promise<void> {
     const { signal, ...changes } = options;
-    await changeCatalog(this.cluster, { method: "PATCH", path: tablePath(name), signal }, changes);
+    // A retry could revert another client's later change.
+    const request = { method: "PATCH", path: tablePath(name), signal, isOnce: true };
+    await changeCatalog(this.cluster, request, changes);
   }
 
   /** Drops a table with its items and indexes. */
   async dropTable(name: string, options: DropOptions = {}): Promise<void> {
     checkOptions(options, ["missingOk", "signal"]);
-    const [path, acceptedCode] = [tablePath(name), options.missingOk ? "no_such_table" : undefined];
-    await changeCatalog(this.cluster, {
-      method: "DELETE",
-      path,
-      signal: options.signal,
-      acceptedCode,
-    });
+    await drop(this.cluster, tablePath(name), "no_such_table", options);
   }
 
   /**

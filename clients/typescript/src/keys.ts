@@ -186,7 +186,12 @@ export function splitKey(key: TypedKey): [Buffer, Buffer] {
 /** Returns a key of strings and bytes unchanged, and any other key as a scan would return it. */
 export function storedKey(key: TypedKey): Key {
   const parts: unknown[] = Array.isArray(key) ? key : [key];
-  if (parts.every((part) => typeof part === "string" || isUint8Array(part))) return key as Key;
+  const isPlain = parts.every((part) => typeof part === "string" || isUint8Array(part));
+  return isPlain ? (key as Key) : scannedKey(key);
+}
+
+/** Returns a copy of a key in the form in which a scan returns it, with text for valid UTF-8. */
+export function scannedKey(key: TypedKey): Key {
   const [partition, sort] = splitKey(key);
   const text = (part: Buffer) => (isUtf8(part) ? part.toString() : Buffer.from(part));
   return sort.length > 0 ? [text(partition), text(sort)] : text(partition);

@@ -46,7 +46,7 @@ export function keyBounds(options: RangeOptions): Map<Bound, Buffer> {
 export class RangeRead {
   readonly isProjected: boolean;
   private readonly isDescending: boolean;
-  private readonly limit?: number;
+  private readonly limit: number;
   private readonly bounds: Map<Bound, Buffer>;
   private readonly members: {
     where?: ComparisonsJson[];
@@ -74,7 +74,8 @@ export class RangeRead {
     this.bounds = keyBounds(isScan ? (options as RangeOptions) : {});
     this.isProjected = options.select !== undefined;
     this.isDescending = Boolean(options.descending);
-    this.limit = options.limit;
+    // A scan also accepts a number in a string.
+    this.limit = Number(options.limit ?? Infinity);
   }
 
   complete(results: readonly Item<unknown>[]): void {

@@ -74,7 +74,8 @@ export type Query = Record<string, string | number | boolean | undefined>;
 // A node rejects a request line above 32 KiB without identifying the parameter.
 const FILTER_LENGTH_MAX = 30 << 10;
 const SORT_BOUNDS = ["sortPrefix", "sortStart", "sortEnd"] as const;
-export const RANGE = ["prefix", "start", "end", "within", ...SORT_BOUNDS, "where"];
+const KEY_BOUNDS = ["prefix", "start", "end", "within", ...SORT_BOUNDS] as const;
+export const RANGE = [...KEY_BOUNDS, "where"];
 export const INDEX_RANGE = ["equal", "start", "end", "where"];
 export const RESULT = ["descending", "select", "limit"];
 export const READ = ["level", "signal"];
@@ -103,6 +104,16 @@ export function filterText(filter: Filter | undefined, format: JsonOptions): str
   throw new RejectedError(message, "invalid_request");
 }
 
+function isEmpty(bound: TypedKeyPart | undefined): boolean {
+  return bound === "" || (isUint8Array(bound) && bound.length === 0);
+}
+
+/** Rejects an empty bound, which usually comes from an unset variable and widens the range. */
+export function checkDeletedRange(options: RangeOptions): void {
+  const name = KEY_BOUNDS.find((each) => isEmpty(options[each]));
+  if (name) throw new TypeError(`${name} must not be empty in a range delete`);
+}
+
 export function rangeQuery(options: RangeOptions, format: JsonOptions): Query {
   for (const name of SORT_BOUNDS) {
     if (options[name] !== undefined && options.within === undefined) {
@@ -110,8 +121,7 @@ export function rangeQuery(options: RangeOptions, format: JsonOptions): Query {
     }
   }
   for (const name of ["end", "sortEnd"] as const) {
-    const bound = options[name];
-    if (bound === "" || (isUint8Array(bound) && bound.length === 0)) {
+    if (isEmpty(options[name])) {
       throw new TypeError(`${name} must not be empty; omit it to continue to the last key`);
     }
   }

@@ -32,6 +32,11 @@ export function isPast(position: string, { id }: { id: number }): boolean {
   return tableOf(position) > id;
 }
 
+/** Returns whether a position is the same for all partitions. */
+function isWhole(position: string): boolean {
+  return isRelative(position) || parsePosition(position).partitions.length === 0;
+}
+
 export class SavedPositions {
   constructor(
     private readonly store: Table<Buffer>,
@@ -46,7 +51,7 @@ export class SavedPositions {
     const tables = [...saved.values()].map(tableOf).filter((id) => id > 0);
     const noted = saved.get(CURRENT);
     if (tables.length === 0) {
-      // A restart saves "start" or "now" for every partition.
+      // A restart saves "start" for every partition, and in release 0.5.0 also "now".
       return { ...(await this.generation(saved.get("0") ?? first)), start: first };
     }
     const resumed = noted ?? startOf(Math.min(...tables));
@@ -94,23 +99,39 @@ export class SavedPositions {
           " it is from another table, or from an earlier table with the same name",
       );
     }
+    const parts = await this.divide(position, generation);
+    if (parts.some(([, part]) => isPast(part, generation))) {
+      return await this.restart(position); // A migration has just replaced the table.
+    }
     const put = (name: string | number, text: string) =>
       this.store.put(this.key(name), Buffer.from(text), { signal });
-    const isWhole = isRelative(position) || parsePosition(position).partitions.length === 0;
     const saved = await this.all();
     const others = [...saved].filter(([, each]) => ![0, generation.id].includes(tableOf(each)));
     const [oldest, newest] = [await this.generation("start"), await this.generation("now")];
-    if (saved.has(CURRENT) || others.length > 0 || oldest.id !== newest.id) {
-      for (const [name, each] of isWhole ? saved : others) {
-        if (isWhole || !(await this.find(each)))
+    const isUnsplit = generation.partitionCount === 0;
+    if (saved.has(CURRENT) || others.length > 0 || oldest.id !== newest.id || isUnsplit) {
+      for (const [name, each] of isWhole(position) ? saved : others) {
+        if (isWhole(position) || !(await this.find(each)))
           await this.store.delete(this.key(name), { signal });
       }
       await put(CURRENT, startOf(generation.id));
     }
-    for (let i = 0; i < generation.partitionCount; i++) {
-      const part = isWhole ? position : await this.restrict(position, generation, i);
-      if (part !== undefined) await put(i, part);
+    for (const [partition, part] of parts) await put(partition, part);
+  }
+
+  /** Returns what to save for each partition that a position covers. */
+  private async divide(position: string, generation: Generation): Promise<[number, string][]> {
+    const parts: [number, string][] = [];
+    for (let partition = 0; partition < generation.partitionCount; partition++) {
+      let part: string | undefined = position;
+      // If "now" were saved, it would skip the changes before the next run.
+      if (position === "now") {
+        const { signal } = this;
+        part = (await this.table.readChanges(position, { partition, signal })).position;
+      } else if (!isWhole(position)) part = await this.restrict(position, generation, partition);
+      if (part !== undefined) parts.push([partition, part]);
     }
+    return parts;
   }
 
   /** Returns the part of a position that belongs to a partition, if it has one. */

@@ -2,7 +2,7 @@ import { isUint8Array } from "node:util/types";
 import { inParts, readInParts, settle } from "./batches.js";
 import { checkBypass } from "./bypass.js";
 import { iterate, sleep } from "./cancellation.js";
-import { changeCatalog, type DropOptions, tablePath } from "./catalog.js";
+import { drop, type DropOptions, tablePath } from "./catalog.js";
 import {
   GamutError,
   hasCode,
@@ -32,6 +32,7 @@ import {
 import { isRelative } from "./position.js";
 import {
   base64url,
+  checkDeletedRange,
   type DeleteRangeOptions,
   filterText,
   INDEX_RANGE,
@@ -303,6 +304,7 @@ export class Table<T = unknown> {
   async deleteRange(options: DeleteRangeOptions): Promise<number> {
     checkBypass(this.cluster, "Table.deleteRange");
     checkOptions(options, [...RANGE, "all", "token", "signal"]);
+    checkDeletedRange(options);
     const all = options.all === true ? true : undefined;
     const query = { ...rangeQuery(options, this.format), all };
     let [deleted, token] = [0, options.token];
@@ -372,16 +374,7 @@ export class Table<T = unknown> {
 
   async dropIndex(name: string, options: DropOptions = {}): Promise<void> {
     checkOptions(options, ["missingOk", "signal"]);
-    const [path, acceptedCode] = [
-      this.index(name),
-      options.missingOk ? "no_such_index" : undefined,
-    ];
-    await changeCatalog(this.cluster, {
-      method: "DELETE",
-      path,
-      signal: options.signal,
-      acceptedCode,
-    });
+    await drop(this.cluster, this.index(name), "no_such_index", options);
   }
 
   /** Returns the changes after "start", "now" or a position, waiting up to `waitMs` for one. */

@@ -13,9 +13,10 @@ import {
 import { filterJson } from "./filter.js";
 import { Indexes } from "./indexes.js";
 import { EXACT, parse, stringify } from "./json.js";
-import { type Key, keyJson, parseKey, storedKey, type TypedKey } from "./keys.js";
+import { type Key, keyJson, scannedKey, storedKey, type TypedKey } from "./keys.js";
 import { keyBounds, RangeRead, type RangeReadOptions } from "./range-read.js";
 import {
+  checkDeletedRange,
   INDEX_RANGE,
   type IndexRangeOptions,
   RANGE,
@@ -149,6 +150,7 @@ export class Transaction {
   ): Promise<number> {
     const count: Promise<number> = start(options, [...RANGE, "all"], async () => {
       const { all, ...range } = options;
+      checkDeletedRange(range);
       if ((all === true) === keyBounds(range).size > 0) {
         throw new TypeError("specify either a range of keys, or all for the whole table");
       }
@@ -239,7 +241,7 @@ export class Transaction {
       const slot = results[i] as Slot;
       const json = this.record(slot, item);
       if (!read.isProjected) slot.read ??= Promise.resolve(item);
-      return parseItem<T>(parseKey(keyJson(item.key)), parse(stringify(json), this.cluster.format));
+      return parseItem<T>(scannedKey(item.key), parse(stringify(json), this.cluster.format));
     });
     this.ranges.push({ read, results });
     return copies;
@@ -274,6 +276,10 @@ export class Transaction {
 
   /** Makes the commit depend on an item that was read, and returns the item as JSON. */
   private record(slot: Slot, item: Item<unknown> | undefined): ItemJson | undefined {
+    if (item && item.siblings.length > 1) {
+      const message = `table ${slot.table} has siblings, so it does not support transactions`;
+      throw new RejectedError(message, "invalid_request");
+    }
     const version = item?.version ?? null;
     if (slot.version !== undefined && slot.version !== version) {
       this.isOutdated = true;
@@ -393,10 +399,9 @@ export class Transaction {
 
   private storedSlot(table: string, key: TypedKey): Slot {
     this.checkActive();
-    const encoded = keyJson(key);
-    const id = JSON.stringify([table, encoded]);
+    const id = JSON.stringify([table, keyJson(key)]);
     // The key is a copy, so that the application can reuse its buffer.
-    const slot = this.slots.get(id) ?? { table, key: parseKey(encoded), condition: {} };
+    const slot = this.slots.get(id) ?? { table, key: scannedKey(key), condition: {} };
     this.slots.set(id, slot);
     return slot;
   }

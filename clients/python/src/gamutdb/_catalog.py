@@ -166,12 +166,29 @@ def tables(cluster: Cluster) -> Operation[list[TableInfo]]:
 
 def alter_table(cluster: Cluster, name: str, options: Mapping[str, Any]) -> Operation[None]:
     request = Request("PATCH", table_path(name), body=_json.dumps(_options_json(options)))
+    request.is_repeatable = False  # A retry could revert another client's later change.
     yield from _change(cluster, request, None)
 
 
+def _drop(cluster: Cluster, path: str, tolerated: str | None) -> Operation[None]:
+    """Does not retry after a lost response, because the name may be in use again."""
+    try:
+        yield from _change(cluster, Request("DELETE", path, is_repeatable=False), tolerated)
+    except UnknownOutcomeError:
+        if not (tolerated and (yield from _is_missing(cluster, path, tolerated))):
+            raise
+
+
+def _is_missing(cluster: Cluster, path: str, code: str) -> Operation[bool]:
+    try:
+        yield from cluster.send(Request("GET", path))
+    except GamutError as error:
+        return error.code == code
+    return False
+
+
 def drop_table(cluster: Cluster, name: str, missing_ok: bool) -> Operation[None]:
-    request = Request("DELETE", table_path(name))
-    yield from _change(cluster, request, "no_such_table" if missing_ok else None)
+    return _drop(cluster, table_path(name), "no_such_table" if missing_ok else None)
 
 
 def _index_path(table: str, name: str) -> str:
@@ -288,5 +305,4 @@ def duplicates(
 
 
 def drop_index(cluster: Cluster, table: str, name: str, missing_ok: bool) -> Operation[None]:
-    request = Request("DELETE", _index_path(table, name))
-    yield from _change(cluster, request, "no_such_index" if missing_ok else None)
+    return _drop(cluster, _index_path(table, name), "no_such_index" if missing_ok else None)

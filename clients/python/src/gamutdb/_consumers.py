@@ -241,7 +241,9 @@ class _PartitionReader:
             _LOG.warning("consumer %s cannot read %s, retrying: %s", run.name, run.table, error)
             yield TICK_SECONDS
             return
-        for change in page.changes:
+        # Changes that arrive with the response to "now" are concurrent with that moment. No
+        # position before them could be saved if their handler fails.
+        for change in page.changes if self._position != "now" else ():
             if not (yield from self._handle(replace(change, lock=self._lock))):
                 return
             yield from self._advance(change.position)

@@ -194,13 +194,8 @@ class Positions:
 
     def restart(self, position: str) -> Operation[None]:
         yield from self.open()
-        generation = yield from self._generation_at(position)
-        count = yield from self._partition_count(generation)
+        generation, partitions = yield from self._divide(position)
         covered = _partition_ids(position)
-        partitions = []
-        for i in range(count):
-            if not covered or covered & (yield from self._ids_of(generation, i)):
-                partitions.append(i)
         before = yield from self._all()
         outdated = [
             name
@@ -213,8 +208,23 @@ class Positions:
         for name in outdated:
             if name != _GENERATION:
                 yield from self._saved.delete((self._consumer, self._prefix + name), {})
-        for i in partitions:
-            yield from self._put(i, position, {})
+        for i, each in partitions.items():
+            yield from self._put(i, each, {})
+
+    def _divide(self, position: str) -> Operation[tuple[int, dict[int, str]]]:
+        """Returns the generation of a position, and what to save for each partition it covers."""
+        covered = _partition_ids(position)
+        while True:
+            generation = yield from self._generation_at(position)
+            found: dict[int, str] = {}
+            for i in range((yield from self._partition_count(generation))):
+                if position == "now":  # If saved, it would skip the changes before the next run.
+                    found[i] = (yield from self.feed.read_changes(position, 0, i)).position
+                elif not covered or covered & (yield from self._ids_of(generation, i)):
+                    found[i] = position
+            # Otherwise a migration has just replaced the table.
+            if all(generation_of(each) in (0, generation) for each in found.values()):
+                return generation, found
 
     def _ids_of(self, generation: int, partition: int) -> Operation[set[int]]:
         """Returns the ID of a partition, or nothing if it was replaced and has no changes."""

@@ -3,6 +3,7 @@
 from base64 import urlsafe_b64encode
 from collections.abc import Mapping
 from datetime import date
+from enum import Enum
 from typing import Any
 from uuid import UUID
 
@@ -42,6 +43,13 @@ def key_range(options: Mapping[str, Any]) -> dict[str, Any]:
     }
 
 
+def check_deleted_range(options: Mapping[str, Any]) -> None:
+    """Rejects an empty bound, which usually comes from an unset variable and widens the range."""
+    for name in _KEY_PARAMETERS:
+        if options.get(name) in ("", b""):
+            raise ValueError(f"{name} must not be empty in a range delete")
+
+
 def scan_parameters(options: Mapping[str, Any]) -> dict[str, Any]:
     return {**key_range(options), **_shared(options), "encoding": "base64url"}
 
@@ -74,6 +82,7 @@ def _index_values(name: str, given: Any) -> bytes:
     values = given if isinstance(given, list | tuple) else [given]
     if name == "equal":
         return _json.dumps(values)
+    values = [each.value if isinstance(each, Enum) else each for each in values]
     if len(values) != 1 or not isinstance(values[0], str | Number | date | UUID):
         raise ValueError(
             f"{name} must be one string, number, boolean, time or UUID, not {given!r};"

@@ -294,6 +294,7 @@ class TableOperations:
         self, everything: bool, token: str | None, options: RangeOptions
     ) -> Operation[int]:
         check_options(options, RangeOptions.__optional_keys__)
+        _ranges.check_deleted_range(options)
         query = _ranges.scan_parameters(options) | present(all="true" if everything else None)
         total = 0
         while True:

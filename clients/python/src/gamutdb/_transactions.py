@@ -20,6 +20,7 @@ from ._errors import (
 from ._filters import matches
 from ._keys import Key, split_key
 from ._range_reads import RangeRead, key_bounds
+from ._ranges import check_deleted_range
 from ._retry import Cluster, Request, Session, backoff
 from ._steps import Operation
 from ._tables import NamedTable, TableOperations, key_list, model_of, name_of
@@ -259,6 +260,9 @@ class TransactionBuffer:
 
     def _require_version(self, slot: _Slot, item: Item | None) -> None:
         """Ends this run if a read contradicts an earlier read of the same key."""
+        if item and len(item.siblings) > 1:
+            message = f"table {slot[0]} has siblings, so it does not support transactions"
+            raise RejectedError(message, "invalid_request")
         if slot in self._reads and self._version(slot) != (item and item.version):
             self._is_outdated = True
             message = "an item has changed between two reads, so the transaction runs again"
@@ -284,6 +288,7 @@ class TransactionBuffer:
         self, table: NamedTable | str, everything: bool, options: RangeOptions
     ) -> Operation[int]:
         check_options(options, RangeOptions.__optional_keys__)
+        check_deleted_range(options)
         if bool(everything) == bool(key_bounds(options)):
             raise ValueError("specify either a range of keys, or all=True for the whole table")
         items = yield from self._read_range(name_of(table), None, None, options)

@@ -227,6 +227,32 @@ test("an interrupted range delete reports its count and token, and is not retrie
   }
 });
 
+test("a drop or alteration is not retried after a lost response", async (t) => {
+  let methods, description;
+  const node = createServer((request, response) => {
+    methods.push(request.method);
+    if (request.method !== "GET") return request.socket.destroy();
+    response.writeHead(description.code ? 404 : 200, { "content-type": "application/json" });
+    response.end(JSON.stringify(description));
+  });
+  await once(node.listen(0, "127.0.0.1"), "listening");
+  const client = connect(`127.0.0.1:${node.address().port}`);
+  t.after(() => client.close().then(() => node.close()));
+  for (const change of [
+    () => client.dropTable("t"),
+    () => client.dropTable("t", { missingOk: true }),
+    () => client.alterTable("t", { ttl: "1s" }),
+    () => client.table("t").dropIndex("i"),
+    () => client.table("t").dropIndex("i", { missingOk: true }),
+  ]) {
+    [methods, description] = [[], {}];
+    await assert.rejects(change(), gamutdb.UnknownOutcomeError);
+    assert.equal(methods.filter((each) => each !== "GET").length, 1);
+  }
+  description = rejection("no_such_table");
+  await client.dropTable("t", { missingOk: true });
+});
+
 test("a logger receives failed attempts without the token", async (t) => {
   const messages = [];
   const logger = { debug: (text) => messages.push(text), warn: assert.fail };

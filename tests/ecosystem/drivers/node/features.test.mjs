@@ -220,6 +220,40 @@ test("only true selects the whole table in a range delete", async () => {
   assert.equal(await table.deleteRange({ all: true }), 1);
 });
 
+test("an empty bound deletes nothing", async () => {
+  const table = await db.createTable("t", { partitionBy: "range", splitAt: "m" });
+  await table.put(["a", "1"], 1);
+  for (const empty of ["", new Uint8Array()]) {
+    for (const range of [
+      ...["sortPrefix", "sortStart", "sortEnd"].map((name) => ({ within: "a", [name]: empty })),
+      ...["prefix", "within", "end"].map((name) => ({ all: true, [name]: empty })),
+      { start: empty, end: "b" },
+    ]) {
+      const rejection = { name: "TypeError", message: /must not be empty/ };
+      await assert.rejects(table.deleteRange(range), rejection);
+      const body = (tx) => tx.deleteRange(table, range);
+      await assert.rejects(db.transaction(body), rejection);
+    }
+  }
+  assert.equal(await table.count({ within: "a", sortPrefix: "", sortStart: "" }), 1);
+});
+
+test("a transaction returns and reports keys in the form of a scan", async () => {
+  const table = await db.createTable("t", { partitions: 1 });
+  const keys = [
+    ["a", "1"],
+    ["a", Buffer.of(255)],
+  ];
+  for (const key of keys) await table.put(key, { n: 1 });
+  const scan = async (tx) => (await tx.scan(table, { within: "a" })).map((item) => item.key);
+  assert.deepEqual(await db.transaction(scan), keys);
+  const scanAfterPut = async (tx) => {
+    tx.put(table, (await scan(tx))[0], 1);
+    await scan(tx);
+  };
+  await assert.rejects(db.transaction(scanAfterPut), /key \[ 'a', '1' \] of table t/);
+});
+
 test("the order and spelling of a list option do not make a table differ", async () => {
   const options = {
     partitionBy: "range",
@@ -296,6 +330,21 @@ test("a consumer retries a failed change, has a lag metric, and resumes and rest
   await db.consumer("c").restart(table, "start");
   await table.put("k", 21);
   assert.deepEqual(await drain(table, 21), [21]);
+});
+
+test("a restart at now skips only earlier changes", async () => {
+  const table = await db.createTable("t", FEED);
+  await table.putMany(entries(10, -10));
+  // This table has no partitions before its first item.
+  const unsplit = await db.createTable("unsplit", { ...FEED, partitionBy: "range" });
+  for (const each of [table, unsplit]) {
+    await db.consumer("c").restart(each, "now");
+    await each.putMany(entries(10));
+    const values = [];
+    const stop = consume(db, each, ({ after }) => values.push(after.value), { start: "now" });
+    await until(() => values.length >= 10).finally(stop);
+    assert.deepEqual(values.sort(), [...Array(10).keys()]);
+  }
 });
 
 test("two consumers divide the partitions, and one continues when the other is closed", async (t) => {
@@ -375,6 +424,24 @@ test("a function never sees two versions of a key", async (t) => {
     seen.push(item.value);
   });
   assert.deepEqual(seen, [{ n: 1 }, "transaction_conflict", { n: 2 }, { n: 2, m: 2 }]);
+});
+
+test("a transaction accepts a limit from a URL, as a scan does", async () => {
+  const table = await db.createTable("t", { partitions: 1 });
+  await table.putMany(entries(2));
+  let runs = 0;
+  const body = (tx) => (assert.equal(++runs, 1), tx.scan(table, { limit: "1" }));
+  assert.equal((await db.transaction(body)).length, 1);
+});
+
+test("a transaction rejects an item with siblings", async () => {
+  const table = await db.createTable("t", { partitions: 1, strategy: "leaderless" });
+  const context = await table.put("k", 1).then(async () => (await table.get("k")).context);
+  for (const value of [2, 3]) await table.put("k", value, { context });
+  await assert.rejects(
+    db.transaction((tx) => tx.get(table, "k")),
+    { code: "invalid_request", message: /does not support transactions/ },
+  );
 });
 
 test("an error that cannot be validated is replaced", async () => {

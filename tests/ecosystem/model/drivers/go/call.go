@@ -36,7 +36,7 @@ type call struct {
 	AttemptTimeoutMs int64                         `json:"attempt_timeout_ms"`
 	LeaseMs          int64                         `json:"lease_ms"`
 	WaitMs           *int64                        `json:"wait_ms"`
-	SortStart        string                        `json:"sort_start"`
+	SortStart        *string                       `json:"sort_start"`
 	SortEnd          *string                       `json:"sort_end"`
 	MissingOK        bool                          `json:"missing_ok"`
 	IsExact          bool                          `json:"is_exact"`
@@ -185,7 +185,10 @@ func (c call) keyRange() gamutdb.Range {
 	if c.SortEnd != nil {
 		keys = keys.SortEnd(unhex(*c.SortEnd))
 	}
-	return keys.SortStart(unhex(c.SortStart))
+	if c.SortStart != nil {
+		keys = keys.SortStart(unhex(*c.SortStart))
+	}
+	return keys
 }
 
 func (c call) indexRange() (values gamutdb.IndexRange) {

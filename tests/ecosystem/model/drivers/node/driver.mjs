@@ -1,5 +1,6 @@
 // The driver for the TypeScript client. See ../../README.md for the protocol.
 import assert from "node:assert/strict";
+import { isUtf8 } from "node:buffer";
 import { createInterface } from "node:readline";
 import { gamutdb, unused } from "./usage.mjs";
 import * as to from "./values.mjs";
@@ -141,7 +142,19 @@ function itemOf(item) {
   return { key: keyOf(item), siblings, context: item.context };
 }
 
+/** Checks a key that the caller has not specified, which must have text for valid UTF-8. */
+function checkFoundKey({ key, keyBytes }) {
+  const [partition, sort] = keyBytes.map((part) => (isUtf8(part) ? part.toString() : part));
+  assert.deepEqual(key, sort.length > 0 ? [partition, sort] : partition);
+}
+
+function foundItemOf(item) {
+  checkFoundKey(item);
+  return itemOf(item);
+}
+
 function eventOf(event) {
+  checkFoundKey(event);
   const { before, after, version, time, position } = event;
   return {
     key: keyOf(event),
@@ -197,7 +210,7 @@ async function pagesOf(read, options) {
   const pages = [];
   do {
     const page = await read(withSignal(options));
-    pages.push(page.items.map(itemOf));
+    pages.push(page.items.map(foundItemOf));
     options.token = page.token;
   } while (options.token !== undefined);
   return pages;
@@ -215,8 +228,8 @@ async function runSteps(tx, calls) {
     if (op === "get") reads.push(valueOf(await tx.get(table, key, withSignal())));
     if (op === "get_many")
       reads.push((await tx.getMany(table, keys.map(to.key), withSignal())).map(valueOf));
-    if (op === "scan") reads.push((await tx.scan(table, range())).map(itemOf));
-    if (op === "query") reads.push((await tx.query(table, index, range())).map(itemOf));
+    if (op === "scan") reads.push((await tx.scan(table, range())).map(foundItemOf));
+    if (op === "query") reads.push((await tx.query(table, index, range())).map(foundItemOf));
     if (op === "delete_range") reads.push(await tx.deleteRange(table, range()));
     if (op === "put") tx.put(table, key, value, options);
     if (op === "delete") tx.delete(table, key, options);
@@ -358,14 +371,14 @@ const operations = {
     return to.json(value);
   },
   scan: ({ table, ...options }) =>
-    collect(table.scan(withSignal(withBounds(options, to.part))), itemOf),
+    collect(table.scan(withSignal(withBounds(options, to.part))), foundItemOf),
   scan_pages: ({ table, ...options }) =>
     pagesOf((each) => table.scanPage(each), withBounds(options, to.part)),
   count: ({ table, ...options }) => table.count(withSignal(withBounds(options, to.part))),
   delete_range: ({ table, ...options }) =>
     table.deleteRange(withSignal(withBounds(options, to.part))),
   query: ({ table, index, ...options }) =>
-    collect(table.query(index, withSignal(withBounds(options, indexBound))), itemOf),
+    collect(table.query(index, withSignal(withBounds(options, indexBound))), foundItemOf),
   query_pages: ({ table, index, ...options }) =>
     pagesOf((each) => table.queryPage(index, each), withBounds(options, indexBound)),
   query_count: ({ table, index, ...options }) =>
