@@ -197,7 +197,8 @@ public final class ImportRun {
     } else if (plan.ifAbsent()) {
       line.others().addLast(line);
     } else {
-      line.others().addFirst(batch.remove(wanted.key()));
+      line.others().addFirst(before);
+      batch.remove(wanted.key());
       batch.put(wanted.key(), line);
     }
     batchBytes += entry.text().length();
