@@ -54,11 +54,6 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-redis</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>dev.gamut</groupId>
       <artifactId>gamut-admin</artifactId>
       <version>${project.version}</version>
     </dependency>
