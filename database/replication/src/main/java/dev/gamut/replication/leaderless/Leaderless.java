@@ -359,7 +359,10 @@ public final class Leaderless {
     }
     switch (message) {
       case LeaderlessMessage.Question question -> state.add(read(from, question));
-      case LeaderlessMessage.WriteRequest(long id, Write write) -> store(from, id, write);
+      case LeaderlessMessage.WriteRequest(long id, Write write) ->
+          antiEntropy
+              .deleteGuard()
+              .whenSafe(from, write.encodedKey(), write.item(), () -> store(from, id, write));
       case LeaderlessMessage.WriteResponse(long id) -> {
         writeCoordinator.stored(from, id);
         readCoordinator.readRepair().stored(from, id);
@@ -373,9 +376,16 @@ public final class Leaderless {
       case LeaderlessMessage.ItemResponse(long id, Item item) -> {
         readCoordinator.receiveItem(from, id, item);
         deduplication.lookups().itemIs(from, id, item);
+        antiEntropy.deleteGuard().itemReceived(from, id, item);
       }
       case LeaderlessMessage.Repair(long id, TransferredItem transferred) ->
-          repair(transferred, new LeaderlessContinuation.Stored(from, id));
+          antiEntropy
+              .deleteGuard()
+              .whenSafe(
+                  from,
+                  transferred.encodedKey(),
+                  transferred.item(),
+                  () -> repair(transferred, new LeaderlessContinuation.Stored(from, id)));
       case LeaderlessMessage.FrontierUpdate frontierIs -> {
         if (antiEntropy.frontierIs(from, frontierIs)) {
           resendPending();

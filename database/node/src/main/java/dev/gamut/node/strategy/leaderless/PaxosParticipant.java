@@ -26,6 +26,7 @@ import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.replication.leaderless.Leaderless;
+import dev.gamut.replication.leaderless.antientropy.CollectedDeleteGuard;
 import dev.gamut.replication.leaderless.message.LeaderlessCodec;
 import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
@@ -222,9 +223,26 @@ final class PaxosParticipant implements PaxosHost {
     long ahead = aheadMillis(timestamp(request));
     if (ahead > 0) {
       reportClockSkew(from, ahead);
-    } else if (host.hasDiskSpace()) {
+    } else if (host.hasDiskSpace() && !mayUndoDelete(from, request)) {
       log(from, request);
     }
+  }
+
+  /// Returns whether a request commits a value that may since have been deleted without this new
+  /// replica's knowledge. It obtains the key's current state by anti-entropy instead.
+  private boolean mayUndoDelete(NodeId from, PaxosMessage request) {
+    if (!isIncomplete
+        || from.equals(host.self())
+        || !(request instanceof PaxosMessage.Commit commit)) {
+      return false;
+    }
+    CollectedDeleteGuard guard = replica.core().antiEntropy().deleteGuard();
+    return switch (PaxosRecord.proposal(commit.proposal())) {
+      case LeaderlessLogRecord.ReplicatedWrite(Write write) -> guard.mayBeDeleted(write.item());
+      case LeaderlessLogRecord.Merge(List<TransferredItem> items) ->
+          items.stream().map(TransferredItem::item).anyMatch(guard::mayBeDeleted);
+      default -> false;
+    };
   }
 
   private void reportClockSkew(NodeId from, long aheadMillis) {

@@ -71,7 +71,7 @@ public final class AntiEntropy {
   private final FloorHolds floorHolds = new FloorHolds();
   private final MarkerLeases leases;
   private final ConvergedWrites convergedWrites;
-
+  private final CollectedDeleteGuard deleteGuard;
   private final CatchUp catching;
 
   /// The replication lag between this replica and one peer, as known to this replica.
@@ -100,7 +100,8 @@ public final class AntiEntropy {
     this.convergedWrites = new ConvergedWrites(state, peers.values());
     meetPeers();
     this.horizon = newBarrier();
-    this.catching = new CatchUp(state, peers);
+    this.deleteGuard = new CollectedDeleteGuard(state, peers, () -> seen);
+    this.catching = new CatchUp(state, peers, deleteGuard);
   }
 
   private TombstoneHorizon newBarrier() {
@@ -130,6 +131,7 @@ public final class AntiEntropy {
     meetPeers();
     horizon = newBarrier();
     catching.reconfigure();
+    deleteGuard.reconfigure();
     start(seen);
   }
 
@@ -220,6 +222,10 @@ public final class AntiEntropy {
 
   public FloorHolds floorHolds() {
     return floorHolds;
+  }
+
+  public CollectedDeleteGuard deleteGuard() {
+    return deleteGuard;
   }
 
   public MarkerLeases leases() {

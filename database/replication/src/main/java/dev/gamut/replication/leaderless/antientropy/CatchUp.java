@@ -49,6 +49,7 @@ public final class CatchUp {
   private final Map<NodeId, AntiEntropyPeerState> peers;
   private final AntiEntropyRequests requests;
   private final UnlistedDotScan unlistedScan;
+  private final CollectedDeleteGuard deleteGuard;
   private @Nullable FullSync sync;
 
   /// The position of an interrupted full sync, until the next exchange resumes it.
@@ -68,8 +69,12 @@ public final class CatchUp {
   private long receivedBytes;
   private @Nullable NodeId latestSource;
 
-  CatchUp(LeaderlessState state, Map<NodeId, AntiEntropyPeerState> peers) {
+  CatchUp(
+      LeaderlessState state,
+      Map<NodeId, AntiEntropyPeerState> peers,
+      CollectedDeleteGuard deleteGuard) {
     this.state = state;
+    this.deleteGuard = deleteGuard;
     this.replicaSet = state.start().replicaSet();
     this.peers = peers;
     this.requests = new AntiEntropyRequests(state);
@@ -195,7 +200,9 @@ public final class CatchUp {
     peers.forEach(
         (node, peer) -> {
           reported = reported.join(peer.seen());
-          if (!state.unresponsive().isAway(node) && missing.intersects(peer.seen())) {
+          if (!state.unresponsive().isAway(node)
+              && missing.intersects(peer.seen())
+              && !mayUndoDeletes(peer)) {
             holders.add(node);
           }
         });
@@ -212,6 +219,7 @@ public final class CatchUp {
     for (Map.Entry<NodeId, AntiEntropyPeerState> entry : peers.entrySet()) {
       AntiEntropyPeerState peer = entry.getValue();
       if (peer.isLackedFor(lackedNanos, state.now())
+          && !mayUndoDeletes(peer)
           && mayBeAsked(peer, seen)
           && (of == null || compare(entry.getKey(), peer, best, of) > 0)) {
         best = entry.getKey();
@@ -236,6 +244,10 @@ public final class CatchUp {
         fetch(best, missing.meet(Frontier.ofRange(origin, 1, missing.last(origin))), pageBytesMax);
       }
     }
+  }
+
+  private boolean mayUndoDeletes(AntiEntropyPeerState peer) {
+    return !peer.replica && deleteGuard.mayLackDeletes();
   }
 
   /// Returns whether a peer may be the source of a transfer. A handoff node or leaving replica

@@ -38,7 +38,8 @@ final class CatchUpTest {
   private final LeaderlessConfig config = LeaderlessConfig.defaults();
   private final Map<NodeId, AntiEntropyPeerState> peers = new LinkedHashMap<>();
   private LeaderlessState state = state(List.of());
-  private CatchUp catching = new CatchUp(state, peers);
+  private CatchUp catching =
+      new CatchUp(state, peers, new CollectedDeleteGuard(state, peers, () -> Frontier.EMPTY));
   private Now now = new Now(1_000_000_000L, 1_000);
 
   private CatchUpTest() {
@@ -104,7 +105,8 @@ final class CatchUpTest {
   @Test
   void aHomeThatHasLostWhatItHadTellsNothingOfWhatAFallbackForgot() {
     state = state(List.of(OTHER_HOME, SELF));
-    catching = new CatchUp(state, peers);
+    catching =
+        new CatchUp(state, peers, new CollectedDeleteGuard(state, peers, () -> Frontier.EMPTY));
     tells(FALLBACK, ALL, Frontier.EMPTY);
     tells(OTHER_HOME, Frontier.EMPTY, Frontier.EMPTY);
     assertEquals(List.of(), asksForAWalk(Frontier.EMPTY), "no whole home has been heard");
