@@ -41,11 +41,17 @@ final class ForeignDataRemoval {
   private final Catalog catalog;
   private final Map<PartitionId, PartitionDescriptor> known;
   private final Set<PartitionId> foreign = new TreeSet<>();
+
+  /// The partitions that are assigned to this node, or whose replicas have applied a log entry.
+  private final Set<PartitionId> owned;
+
   private final Store.Batch batch = new Store.Batch();
   private @Nullable Bytes nextSeek;
   private boolean isSeeking;
 
-  private ForeignDataRemoval(Shards shards, Shard shard, Catalog catalog) {
+  private ForeignDataRemoval(
+      Shards shards, Shard shard, Catalog catalog, Set<PartitionId> assigned) {
+    this.owned = new TreeSet<>(assigned);
     this.shards = shards;
     this.shard = shard;
     this.catalog = catalog;
@@ -57,8 +63,10 @@ final class ForeignDataRemoval {
   /// dropped tables.
   ///
   /// @param catalog at least as new as any that this node knew before it started
-  static void start(Shards shards, Catalog catalog) {
-    shards.forEach(shard -> new ForeignDataRemoval(shards, shard, catalog).scan(METADATA));
+  /// @param assigned the partitions that `catalog` assigns to this node
+  static void start(Shards shards, Catalog catalog, Set<PartitionId> assigned) {
+    Set<PartitionId> copy = new TreeSet<>(assigned);
+    shards.forEach(shard -> new ForeignDataRemoval(shards, shard, catalog, copy).scan(METADATA));
   }
 
   private void scan(Bytes from) {
@@ -70,6 +78,9 @@ final class ForeignDataRemoval {
     for (Store.Entry entry : page.entries()) {
       if (addIfForeign(entry.key())) {
         batch.delete(entry.key().copy());
+      } else if (StoreKeys.partitionOf(entry.key()) instanceof PartitionId partition
+          && entry.key().equals(StoreKeys.position(partition))) {
+        owned.add(partition);
       }
     }
     Bytes next = page.next();
@@ -102,7 +113,9 @@ final class ForeignDataRemoval {
   private void found(Store.Page page) {
     Bytes next = page.next();
     for (Store.Entry entry : page.entries()) {
-      addIfForeign(entry.key());
+      if (!addIfForeign(entry.key())) {
+        removeIfAbandoned(entry.key());
+      }
       next = StoreKeys.sectionEnd(entry.key());
     }
     if (next != null) {
@@ -124,6 +137,21 @@ final class ForeignDataRemoval {
       foreign.add(partition);
     }
     return isForeign;
+  }
+
+  /// Deletes the index records of a replica that was removed before it applied an entry. The
+  /// journal may have no trace of it, so nothing else repeats a deletion that a crash has lost.
+  private void removeIfAbandoned(Bytes key) {
+    PartitionId id = StoreKeys.partitionOf(key);
+    PartitionDescriptor partition = id == null || owned.contains(id) ? null : known.get(id);
+    if (partition != null && key.startsWith(StoreKeys.derived(partition))) {
+      Bytes derived = StoreKeys.derived(partition);
+      ReplicaDataRemoval.write(
+          shard.store(),
+          new Store.Batch().deleteRange(derived, StoreKeys.behind(derived)),
+          () -> !shard.hosts().containsKey(partition.id()),
+          () -> {});
+    }
   }
 
   private void remove() {

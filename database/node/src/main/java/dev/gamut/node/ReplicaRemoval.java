@@ -65,7 +65,7 @@ final class ReplicaRemoval {
     }
     if (sweptOrdered && !sweptForeign && describesAll(catalog, wanted)) {
       sweptForeign = true;
-      ForeignDataRemoval.start(shards, catalog);
+      ForeignDataRemoval.start(shards, catalog, wanted);
     }
   }
 
