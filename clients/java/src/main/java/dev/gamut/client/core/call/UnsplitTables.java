@@ -12,6 +12,7 @@ import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SelectiveRead;
 import dev.gamut.client.core.SliceScan;
+import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.ClientErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.IndexRange;
@@ -81,10 +82,31 @@ final class UnsplitTables {
           readUnsplit(context, table, new Reply.Conflicts(List.of(), List.of(), List.of()));
       case Call.GetConflicts unused ->
           readUnsplit(context, table, new Reply.Conflicts(List.of(), List.of(), List.of()));
+      case Call.Transact transact -> transact(context, table, transact);
       case Call.ItemWrite unused -> preSplit(context, table, List.of(), null);
       case IndexCall unused -> throw Invariant.unreachable("needs no partitions: " + call);
       case ConfinedCall unused -> throw Invariant.unreachable("not unwrapped: " + call);
+      case Call.Named(Call.Transact transact, var unused, var unused2) ->
+          transact(context, table, transact);
       case Call.Named unused -> preSplit(context, table, List.of(), null);
+    }
+  }
+
+  /// Splits the table for a transaction that writes. A read-only one runs on its other tables: if
+  /// this table still has no partitions afterward, it was empty throughout.
+  private void transact(ClientCore.CallContext context, Table table, Call.Transact transact) {
+    CatalogView view = requireNonNull(dispatcher.catalog().view());
+    if (!ReadsOfEmptyTable.applies(transact, table, view.catalog())) {
+      preSplit(context, table, List.of(), null);
+      return;
+    }
+    ReadsOfEmptyTable reads = new ReadsOfEmptyTable(transact, table);
+    Call.Transact rest = reads.withoutTable();
+    if (rest == null) {
+      preSplit(context, table, null, reads.result());
+    } else {
+      core.restart(
+          context.part(rest, reply -> preSplit(context, table, null, reads.result(reply))));
     }
   }
 

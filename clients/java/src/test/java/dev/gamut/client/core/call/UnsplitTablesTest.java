@@ -6,11 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ConsistentRead;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
+import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
@@ -99,6 +102,38 @@ final class UnsplitTablesTest {
     look.answer(new Result.Changed(cluster.catalog.version()));
     cluster.world.runMillis(20);
     assertEquals(new Reply.Read(null, null), cluster.onlyReply());
+  }
+
+  @Test
+  void aConsistentReadLeavesItUnsplit() {
+    ConsistentRead read = new ConsistentRead();
+    read.add("cities", Key.of("m"));
+    cluster.submit(read.call(WriteTerms.within(ToyCluster.SECOND)));
+    confirmUnsplit();
+    assertEquals(new Reply.Many(List.of(new Reply.Read(null, null))), cluster.onlyReply());
+  }
+
+  @Test
+  void aReadOnlyTransactionValidatesItsOtherTablesFirst() {
+    cluster.add(ToyCluster.spec("other", PartitionBy.HASH, 1, List.of()), 50);
+    cluster.warm();
+    Call.Part empty = new Call.Part("cities", Key.of("m"), new Condition.Absent(), null);
+    Call.Part other = new Call.Part("other", Key.of("m"), new Condition.Absent(), null);
+    cluster.submit(new Call.Transact(List.of(empty, other), WriteTerms.within(ToyCluster.SECOND)));
+    cluster.world.runMillis(20);
+    ToyNode.Received commit = cluster.node(1).next();
+    assertInstanceOf(Operation.OfTransaction.class, commit.operation());
+    commit.answer(new Result.Written(new Outcome.Aborted(0, "changed")));
+    confirmUnsplit();
+    assertEquals(new Reply.Written(new Outcome.Aborted(1, "changed"), null), cluster.onlyReply());
+  }
+
+  private void confirmUnsplit() {
+    cluster.world.runMillis(20);
+    ToyNode.Received check = cluster.node(1).next();
+    assertEquals(new CatalogChange.PreSplitTable(ID, null), check.operation());
+    check.answer(new Result.Changed(cluster.catalog.version()));
+    cluster.world.runMillis(20);
   }
 
   @Test
