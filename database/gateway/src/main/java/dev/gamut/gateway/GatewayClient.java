@@ -1,5 +1,6 @@
 package dev.gamut.gateway;
 
+import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.gamut.base.NodeId;
 import dev.gamut.channel.ChannelStatus;
@@ -127,8 +128,9 @@ public final class GatewayClient implements AutoCloseable {
   }
 
   /// Returns a builder for the ranges of one transaction.
-  public TransactionRanges ranges() {
-    return new TransactionRanges(name -> catalog.get().table(name));
+  public TransactionRanges ranges(RequestHeaders headers) {
+    return new TransactionRanges(
+        name -> catalog.get().table(name), GatewayRetryDetector.firstAttemptMillis(headers));
   }
 
   /// Returns the time that is added to a default timeout for the distance between the nodes.

@@ -2,6 +2,7 @@ package dev.gamut.gateway;
 
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.DecoratingHttpServiceFunction;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
@@ -79,6 +80,16 @@ public final class GatewayRetryDetector implements DecoratingHttpServiceFunction
           HEADER + " applies only to a write with an operation id, and this write has none");
     }
     return call;
+  }
+
+  /// Returns the earliest time at which the first attempt of a retry may have been sent, in
+  /// milliseconds since 1970, or [Long#MAX_VALUE] if the request is not known to be a retry.
+  static long firstAttemptMillis(RequestHeaders headers) {
+    String said = headers.get(HEADER);
+    AttemptAge age = said == null ? null : age(said, TRANSIT_NANOS_MAX);
+    return age == null || age.isFirst()
+        ? Long.MAX_VALUE
+        : System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(age.nanos());
   }
 
   private static AttemptAge age(String said, long transitNanos) {

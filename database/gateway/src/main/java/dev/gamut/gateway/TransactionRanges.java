@@ -9,7 +9,9 @@ import dev.gamut.model.Filter;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
+import dev.gamut.model.Refusal;
 import dev.gamut.model.Table;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.RangeRead;
 import dev.gamut.wire.RequestRules;
 import java.util.ArrayList;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// for an invalid range.
 public final class TransactionRanges {
   private final Function<String, @Nullable Table> tables;
+  private final long firstAttemptMillis;
 
   /// The options of a scan or query, and what it returned.
   ///
@@ -43,7 +46,13 @@ public final class TransactionRanges {
 
   /// @param tables returns the table with a name, or null if it is not known
   public TransactionRanges(Function<String, @Nullable Table> tables) {
+    this(tables, Long.MAX_VALUE);
+  }
+
+  /// @param firstAttemptMillis the earliest time at which an earlier attempt may have been sent
+  TransactionRanges(Function<String, @Nullable Table> tables, long firstAttemptMillis) {
     this.tables = tables;
+    this.firstAttemptMillis = firstAttemptMillis;
   }
 
   /// Returns the part that requires a scan to return only the listed items.
@@ -70,13 +79,25 @@ public final class TransactionRanges {
     Table table = tables.apply(name);
     RequestRules.Rejection unordered = table == null ? null : RequestRules.rangeScan(table.spec());
     if (unordered != null && range instanceof ScanRange.Between) {
-      throw ApiException.invalid(unordered.response().message());
+      throw invalidForLayout(table, unordered.response().message());
     }
     if (unordered != null && isDescending && span.partitionKey() == null) {
-      throw ApiException.invalid(
+      throw invalidForLayout(
+          table,
           "table '" + name + "' is partitioned by hash, so a descending scan requires within");
     }
     return span;
+  }
+
+  /// Returns the error for a range that does not fit a table's partitioning. If the table was
+  /// migrated since an earlier attempt, that attempt may have committed.
+  private ApiException invalidForLayout(@Nullable Table table, String reason) {
+    return table != null && TableState.of(table).cutoverMillis() > firstAttemptMillis
+        ? ApiException.of(
+            Refusal.UNKNOWN_OUTCOME,
+            "the outcome is unknown: the table was migrated after the first attempt, and %s",
+            reason)
+        : ApiException.invalid(reason);
   }
 
   /// Checks the items that each range lists, and returns the parts with the versions of those items
@@ -146,7 +167,8 @@ public final class TransactionRanges {
     for (int i = 1; i < keys.size(); i++) {
       int sign = keys.get(i - 1).encodedKey(order).compareTo(keys.get(i).encodedKey(order));
       if ((sign > 0) != read.isDescending()) {
-        throw ApiException.invalid(
+        throw invalidForLayout(
+            table,
             Text.format(
                 "the range lists items[%d] before items[%d], but a scan returns it later",
                 read.items().get(i - 1), read.items().get(i)));

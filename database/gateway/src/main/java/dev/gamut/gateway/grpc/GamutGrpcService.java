@@ -80,6 +80,7 @@ import dev.gamut.gateway.GatewayIndexes;
 import dev.gamut.gateway.GatewayLockClient;
 import dev.gamut.gateway.GatewayRequest;
 import dev.gamut.gateway.RequestMemoryLimiter;
+import dev.gamut.gateway.TransactionRanges;
 import dev.gamut.model.Limit;
 import dev.gamut.wire.CatalogChange;
 import io.grpc.ServerServiceDefinition;
@@ -290,7 +291,7 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
         request.getOperationId(),
         () ->
             GrpcConversions.transact(
-                GrpcExtendedWrites.requirePlain(request), client.ranges(), timeout()));
+                GrpcExtendedWrites.requirePlain(request), ranges(), timeout()));
   }
 
   @Override
@@ -299,7 +300,11 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
         observer,
         request.hasOperationId(),
         request.getOperationId(),
-        () -> GrpcConversions.transact(request, client.ranges(), timeout()));
+        () -> GrpcConversions.transact(request, ranges(), timeout()));
+  }
+
+  private TransactionRanges ranges() {
+    return client.ranges(ServiceRequestContext.current().request().headers());
   }
 
   @Override

@@ -507,7 +507,10 @@ final class ItemRoutes {
   private CompletableFuture<HttpResponse> transact(ReceivedHttpRequest exchange) {
     exchange.refuseOtherParameters();
     Call call =
-        TransactionJson.read(exchange.body(), routes.client().ranges(), exchange.timeoutNanos());
+        TransactionJson.read(
+            exchange.body(),
+            routes.client().ranges(exchange.request().headers()),
+            exchange.timeoutNanos());
     return routes.answer(
         exchange,
         named(exchange, call),

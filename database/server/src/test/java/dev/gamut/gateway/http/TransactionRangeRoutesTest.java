@@ -2,11 +2,18 @@ package dev.gamut.gateway.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Text;
+import dev.gamut.client.ClientOptions;
+import dev.gamut.client.Gamut;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
 import dev.gamut.gateway.http.RealGateway.Sent;
+import dev.gamut.model.TableSpec;
 import dev.gamut.server.jobs.TableJobLauncher;
+import dev.gamut.wire.CatalogChange;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -64,6 +71,56 @@ final class TransactionRangeRoutesTest {
 
   private static HttpResponse<String> commit(List<String> items) throws Exception {
     return send("post", "/v1/transactions", "{'items':[" + String.join(",", items) + "]}");
+  }
+
+  @Test
+  void aReadOnlyTransactionDoesNotSplitAnEmptyTable() throws Exception {
+    ok("post", "/v1/tables", "{'name':'empty','partitionBy':'range','partitions':4}");
+    ok("post", "/v1/tables/empty/indexes", "{'name':'by-n','fields':['n']}");
+    ok("post", "/v1/tables/empty/indexes", "{'name':'u','fields':['u'],'unique':true}");
+    while (!ok("get", "/v1/tables/empty/indexes/u", "").toString().contains("\"ready\"")) {
+      Thread.sleep(100);
+    }
+    String other = table();
+    List<String> reads =
+        List.of(
+            "{'table':'empty','key':'a','ifAbsent':true}",
+            "{'table':'empty','from':'a','ifOnly':[]}",
+            "{'table':'empty','index':'by-n','equal':1,'ifOnly':[]}",
+            "{'table':'empty','index':'u','equal':1,'ifOnly':[]}",
+            "{'table':'" + other + "','within':'c','ifOnly':[]}");
+    expect(200, commit(reads));
+    put(other, "c?sort=1", 1);
+    assertTrue(expect(412, commit(reads)).toString().contains(other));
+    assertFalse(gateway.node().catalog().table("empty").isCut());
+  }
+
+  @Test
+  void aRetryThatNoLongerFitsAMigratedTableHasAnUnknownOutcome() throws Exception {
+    String table = table();
+    try (Gamut client =
+        Gamut.connect(ClientOptions.of(gateway.node().config().self().frameAddress()))) {
+      var migrate =
+          new CatalogChange.MigrateTable(
+              TableSpec.consensus(table).withReplicas(1).withPartitions(2));
+      assertInstanceOf(Reply.Changed.class, client.call(new Call.Change(migrate, 30_000_000_000L)));
+    }
+    String range = "{'table':'" + table + "','from':'x','to':'y','delete':true}";
+    while (commit(List.of(range)).statusCode() != 400) {
+      Thread.sleep(100);
+    }
+    String id = ok("post", "/v1/clients", "").get("client").stringValue() + ".1";
+    var headers =
+        Map.of(
+            "content-type",
+            "application/json",
+            "gamut-operation-id",
+            id,
+            "gamut-attempt-age-millis",
+            "1000");
+    String body = ("{'items':[" + range + "]}").replace('\'', '"');
+    String response = gateway.send(new Sent("post", "/v1/transactions", headers, body)).body();
+    assertTrue(response.contains("unknown_outcome"), response);
   }
 
   /// Creates a table of two partitions with the keys a/1, a/5, b/1 and n/1.
