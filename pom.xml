@@ -61,7 +61,7 @@
   </modules>
 
   <properties>
-    <revision>0.5.0</revision>
+    <revision>0.6.0</revision>
     <java.release>25</java.release>
     <!-- The modules that applications depend on set java.release to this. -->
     <client.java.release>21</client.java.release>

@@ -9,7 +9,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <gamut.version>0.5.0</gamut.version>
+    <gamut.version>0.6.0</gamut.version>
   </properties>
 
   <dependencies>

@@ -13,7 +13,7 @@
 
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
-    <gamut.version>0.5.0</gamut.version>
+    <gamut.version>0.6.0</gamut.version>
   </properties>
 
   <dependencies>

@@ -7,7 +7,7 @@ package dev.gamut.base;
 ///
 /// @param number with three digits for each part, 1_002_003 for `1.2.3`: later ones are higher
 public record Release(long number) implements Comparable<Release> {
-  public static final Release CURRENT = of(0, 5, 0);
+  public static final Release CURRENT = of(0, 6, 0);
 
   public static Release of(int major, int minor, int patch) {
     return new Release(1_000_000L * major + 1_000L * minor + patch);
