@@ -1,5 +1,6 @@
 package dev.gamut.replication.leaderless;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -161,7 +162,7 @@ final class CollectedDeleteTest {
   }
 
   private HomeReplica node(NodeId id) {
-    return nodes.get(id);
+    return requireNonNull(nodes.get(id));
   }
 
   private Now now() {
