@@ -76,10 +76,10 @@ final class ForeignDataRemoval {
 
   private void scanned(Store.Page page) {
     for (Store.Entry entry : page.entries()) {
+      PartitionId partition = StoreKeys.partitionOf(entry.key());
       if (addIfForeign(entry.key())) {
         batch.delete(entry.key().copy());
-      } else if (StoreKeys.partitionOf(entry.key()) instanceof PartitionId partition
-          && entry.key().equals(StoreKeys.position(partition))) {
+      } else if (partition != null && entry.key().equals(StoreKeys.position(partition))) {
         owned.add(partition);
       }
     }
