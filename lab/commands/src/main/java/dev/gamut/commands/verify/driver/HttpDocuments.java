@@ -153,7 +153,7 @@ record HttpDocuments(HttpExchange http) {
         (name, value) -> {
           if (!name.equals("index") && !name.equals("all")) {
             parameters.addAll(
-                List.of(name, value instanceof String text ? text : Json.write(value)));
+                List.of(parameter(name), value instanceof String text ? text : Json.write(value)));
           }
         });
     String index = selection.containsKey("index") ? "/indexes/" + selection.get("index") : "";
@@ -162,6 +162,11 @@ record HttpDocuments(HttpExchange http) {
         + index
         + "/items"
         + HttpExchange.query(parameters.toArray(String[]::new));
+  }
+
+  /// Returns the query parameter that corresponds to a field of a transaction's range.
+  private static String parameter(String field) {
+    return field.replace("sortFrom", "sort-from").replace("sortTo", "sort-to");
   }
 
   private static Map<String, Object> bounds(DocumentRange range) {
