@@ -5,10 +5,15 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.Text;
 import dev.gamut.model.Filter;
 import dev.gamut.model.IndexRange;
+import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
+import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
+import dev.gamut.model.SynchronousIndex;
+import dev.gamut.model.Table;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +65,35 @@ public record RangeRead(
   }
 
   /// A range of a local or synchronous index.
-  public record Entries(IndexRange range) implements Span {}
+  public record Entries(IndexRange range) implements Span {
+    /// Returns why a transaction cannot query this range, or null if it can.
+    ///
+    /// @param spec the local or synchronous index with the range's name, if there is one
+    /// @param rows the table of the global index with that name, if there is one
+    public @Nullable String fault(@Nullable IndexSpec spec, @Nullable Table rows) {
+      String name = range.index();
+      if (spec == null) {
+        return rows == null
+            ? Text.format("the index '%s' does not exist", name)
+            : Text.format(
+                "the global index '%s' is asynchronous, so a transaction cannot query it; use a"
+                    + " synchronous or local index",
+                name);
+      }
+      if (range.fieldCount() > spec.fields().size()) {
+        return Text.format("the index '%s' has only %d fields", name, spec.fields().size());
+      }
+      SynchronousIndex index = rows == null ? null : SynchronousIndex.of(rows.spec());
+      if (index != null && range.firstValue() == null) {
+        return Text.format(
+            "the global index '%s' requires an exact value for %s", name, spec.fields().getFirst());
+      }
+      // The catalog may be behind the client's, so a retry can succeed.
+      return index != null && index.state() != SynchronousIndex.State.READY
+          ? Outcome.Aborted.unavailable(-1, "the index '" + name + "' is not ready").why()
+          : null;
+    }
+  }
 
   /// Not a read, but a step of the build of a synchronous index. The transaction writes the rows of
   /// its other keys, which must be steps without conditions and writes, and ignores duplicates.

@@ -92,6 +92,8 @@ final class TransactionRangeRoutesTest {
     expect(200, commit(reads));
     put(other, "c?sort=1", 1);
     assertTrue(expect(412, commit(reads)).toString().contains(other));
+    expect(412, commit(List.of("{'table':'empty','key':'a','ifPresent':true}")));
+    expect(404, commit(List.of("{'table':'empty','index':'none','equal':1,'ifOnly':[]}")));
     assertFalse(gateway.node().catalog().table("empty").isCut());
   }
 

@@ -7,7 +7,7 @@ import dev.gamut.client.core.RangePart;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Condition;
-import dev.gamut.model.IndexSpec;
+import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.Table;
@@ -36,34 +36,39 @@ final class ReadsOfEmptyTable {
             .toList();
   }
 
-  /// Returns whether a transaction only reads, and its conditions on the table hold if it is empty.
-  static boolean applies(Call.Transact transact, Table table, Catalog catalog) {
+  /// Returns whether a transaction only reads, and the table supports transactions.
+  static boolean applies(Call.Transact transact, Table table) {
     return TransactionTables.fault(table.spec()) == null
-        && transact.parts().stream().noneMatch(RangePart::modifies)
-        && transact.parts().stream()
-            .filter(part -> part.table().equals(table.name()))
-            .allMatch(part -> holdsIfEmpty(part, table, catalog));
+        && transact.parts().stream().noneMatch(RangePart::modifies);
   }
 
-  private static boolean holdsIfEmpty(Call.Part part, Table table, Catalog catalog) {
+  /// Returns the abort that the empty table causes, or null if its parts hold.
+  Outcome.@Nullable Aborted abort(Table table, Catalog catalog) {
+    for (int i = 0; i < transact.parts().size(); i++) {
+      String why = others.contains(i) ? null : fault(transact.parts().get(i), table, catalog);
+      if (why != null) {
+        return new Outcome.Aborted(i, why);
+      }
+    }
+    return null;
+  }
+
+  /// Returns the reason of a part's abort, which is empty for an unsatisfied condition, or null.
+  private static @Nullable String fault(Call.Part part, Table table, Catalog catalog) {
     RangePart range = RangePart.of(part);
     if (range == null) {
-      return part.read() instanceof Condition.Always || part.read() instanceof Condition.Absent;
+      return part.read() instanceof Condition.Always || part.read() instanceof Condition.Absent
+          ? null
+          : "";
     }
-    return range.range().items().isEmpty()
-        && switch (range.range().span()) {
-          case RangeRead.Keys unused -> true;
-          case RangeRead.Entries entries -> isQueryable(entries.range().index(), table, catalog);
-          case RangeRead.Backfill unused -> false;
-        };
-  }
-
-  private static boolean isQueryable(String name, Table table, Catalog catalog) {
-    IndexSpec index = table.index(name);
+    if (!(range.range().span() instanceof RangeRead.Entries entries)) {
+      return null;
+    }
+    String name = entries.range().index();
     SynchronousIndex synchronous = SynchronousIndex.find(catalog, table.name(), name);
-    return synchronous == null
-        ? index != null && index.scope() == IndexSpec.Scope.LOCAL
-        : synchronous.state() == SynchronousIndex.State.READY;
+    return entries.fault(
+        synchronous == null ? table.index(name) : synchronous.index(),
+        catalog.table(GlobalIndex.tableName(table.name(), name)));
   }
 
   /// Returns the transaction on the other tables, or null if there are none.

@@ -18,6 +18,7 @@ import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
+import dev.gamut.model.Outcome;
 import dev.gamut.model.Table;
 import dev.gamut.wire.CatalogChange;
 import java.util.Collections;
@@ -95,14 +96,17 @@ final class UnsplitTables {
   /// Splits the table for a transaction that writes. A read-only one runs on its other tables: if
   /// this table still has no partitions afterward, it was empty throughout.
   private void transact(ClientCore.CallContext context, Table table, Call.Transact transact) {
-    CatalogView view = requireNonNull(dispatcher.catalog().view());
-    if (!ReadsOfEmptyTable.applies(transact, table, view.catalog())) {
+    if (!ReadsOfEmptyTable.applies(transact, table)) {
       preSplit(context, table, List.of(), null);
       return;
     }
     ReadsOfEmptyTable reads = new ReadsOfEmptyTable(transact, table);
     Call.Transact rest = reads.withoutTable();
-    if (rest == null) {
+    CatalogView view = requireNonNull(dispatcher.catalog().view());
+    Outcome.Aborted abort = reads.abort(table, view.catalog());
+    if (abort != null) {
+      preSplit(context, table, null, new Reply.Written(abort, null));
+    } else if (rest == null) {
       preSplit(context, table, null, reads.result());
     } else {
       core.restart(

@@ -239,7 +239,7 @@ final class RangeChecks {
     Table rows = rowsOf(catalog, table, query.index());
     Index index = rows != null && SynchronousIndex.isTable(rows.spec()) ? Index.of(rows) : null;
     IndexSpec spec = index == null ? local : index.definition().index();
-    String fault = faultOf(query, spec, rows, index);
+    String fault = new RangeRead.Entries(query).fault(spec, rows);
     if (fault != null || spec == null) {
       wave.abort(new Outcome.Aborted(step.number(), requireNonNull(fault)));
       return;
@@ -278,31 +278,6 @@ final class RangeChecks {
       }
     }
     return catalog.table(GlobalIndex.tableName(table.name(), index));
-  }
-
-  /// Returns why an index cannot be queried in a transaction, or null.
-  private static @Nullable String faultOf(
-      IndexRange query, @Nullable IndexSpec spec, @Nullable Table rows, @Nullable Index index) {
-    String name = query.index();
-    if (spec == null) {
-      return rows == null
-          ? Text.format("the index '%s' does not exist", name)
-          : Text.format(
-              "the global index '%s' is asynchronous, so a transaction cannot query it; use a"
-                  + " synchronous or local index",
-              name);
-    }
-    if (query.fieldCount() > spec.fields().size()) {
-      return Text.format("the index '%s' has only %d fields", name, spec.fields().size());
-    }
-    if (index != null && query.firstValue() == null) {
-      return Text.format(
-          "the global index '%s' requires an exact value for %s", name, spec.fields().getFirst());
-    }
-    // This node's catalog may be behind the client's, so a retry can succeed.
-    return index != null && index.definition().state() != SynchronousIndex.State.READY
-        ? Outcome.Aborted.unavailable(-1, "the index '" + name + "' is not ready").why()
-        : null;
   }
 
   private static Key keyOf(Step step, Table table) {
