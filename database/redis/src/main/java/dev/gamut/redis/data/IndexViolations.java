@@ -6,6 +6,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.Table;
@@ -38,12 +39,7 @@ public final class IndexViolations {
       SynchronousIndex index = requireNonNull(SynchronousIndex.of(rows.spec()));
       String name = index.index().name();
       for (ItemWrite write : writes) {
-        Value value = write.value();
-        Set<Bytes> entries =
-            value == null
-                ? Set.of()
-                : SynchronousRows.entriesOf(
-                    index.index().fields(), index.isUnique(), write.key(), value);
+        Set<Bytes> entries = entriesOf(index, write.key(), write.value());
         if (entries.contains(SynchronousRows.OVERSIZED)) {
           return SynchronousRows.oversized(name, index.isUnique());
         }
@@ -56,5 +52,12 @@ public final class IndexViolations {
       }
     }
     return null;
+  }
+
+  /// Returns the entries of a value in an index; none for null.
+  public static Set<Bytes> entriesOf(SynchronousIndex index, Key key, @Nullable Value value) {
+    return value == null
+        ? Set.of()
+        : SynchronousRows.entriesOf(index.index().fields(), index.isUnique(), key, value);
   }
 }

@@ -16,6 +16,7 @@ import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.WriteTerms;
+import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
@@ -117,6 +118,9 @@ final class ExecutorTableAccess {
 
     /// @param needsStaging whether a [StagedRedisCommit] of the same writes could succeed
     record Rejected(String reason, boolean needsStaging) implements Commit {}
+
+    /// A synchronous index that the writes change is unavailable.
+    record IndexUnavailable() implements Commit {}
   }
 
   ExecutorTableAccess(RedisHost host, Table table) {
@@ -131,6 +135,39 @@ final class ExecutorTableAccess {
   /// See [IndexViolations#ofStaging].
   @Nullable String stagingFault(List<ItemWrite> writes) {
     return IndexViolations.ofStaging(host.catalog(), table, writes);
+  }
+
+  /// Returns whether the writes may change the entries of a synchronous index that is unavailable.
+  /// A staged commit checks this before its decision, after which it would block all other writes.
+  boolean needsUnavailableIndex(List<ItemWrite> writes) {
+    for (Table rows : SynchronousIndex.tablesOf(host.catalog(), table)) {
+      SynchronousIndex index = requireNonNull(SynchronousIndex.of(rows.spec()));
+      if (!isAvailable(rows) && writes.stream().anyMatch(write -> hasEntries(index, write))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isAvailable(Table rows) {
+    ReadTerms terms =
+        new ReadTerms(Level.linearizable(), false, timeoutNanos())
+            .withIntent(RequestIntent.INTERNAL);
+    Call probe = new Call.GetMany(rows.name(), IndexRows.seals(rows), terms);
+    Reply reply = host.steps().await(done -> host.call(RedisHost.NODE, probe, done));
+    return reply instanceof Reply.Many(List<Reply> each)
+        && each.stream().allMatch(Reply.Read.class::isInstance);
+  }
+
+  /// Returns whether an index has entries for a key before or after a write.
+  private boolean hasEntries(SynchronousIndex index, ItemWrite write) {
+    if (RedisInternalKeys.isInternal(write.key())) {
+      return false;
+    }
+    Item.Sibling before = read(List.of(write.key()), Level.linearizable(), 0).getFirst().item();
+    return !IndexViolations.entriesOf(index, write.key(), write.value()).isEmpty()
+        || (before != null
+            && !IndexViolations.entriesOf(index, write.key(), before.value()).isEmpty());
   }
 
   boolean isDiskFull() {
@@ -437,7 +474,7 @@ final class ExecutorTableAccess {
         && !writes.stream().allMatch(it -> RedisInternalKeys.isInternal(it.key()))
         && !SynchronousIndex.tablesOf(host.catalog(), table).isEmpty()) {
       requireFence();
-      return new Commit.Rejected(failure.message().replaceFirst("^not executed: ", ""), false);
+      return new Commit.IndexUnavailable();
     }
     return outcome(reply, writes);
   }

@@ -212,6 +212,12 @@ final class RedisGroupRun {
       case ExecutorTableAccess.Commit.Conflict _ -> conflict(attempt);
       case ExecutorTableAccess.Commit.WatchChanged _ -> reject(attempt, Resp.NIL_ARRAY);
       case ExecutorTableAccess.Commit.Rejected rejected -> reject(attempt, notExecuted(rejected));
+      case ExecutorTableAccess.Commit.IndexUnavailable _ ->
+          reject(
+              attempt,
+              AttemptAborted.tryAgain(
+                      "a synchronous index of the table is unavailable; see `gamut status`")
+                  .answer());
     };
   }
 

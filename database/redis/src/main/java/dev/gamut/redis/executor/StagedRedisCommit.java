@@ -135,6 +135,9 @@ final class StagedRedisCommit {
     if (isApplied(outcome) && fault != null) {
       outcome = new ExecutorTableAccess.Commit.Rejected(fault, false);
     }
+    if (isApplied(outcome) && access.needsUnavailableIndex(staged)) {
+      outcome = new ExecutorTableAccess.Commit.IndexUnavailable();
+    }
     outcome = isApplied(outcome) ? decide(deciding, set.conditions(), watches, chunks) : outcome;
     try {
       if (isApplied(outcome)) {
@@ -330,6 +333,8 @@ final class StagedRedisCommit {
               instanceof ExecutorTableAccess.Commit.Rejected(String reason, boolean needsStaging)
           && (!needsStaging || end == from + 1)) {
         throw new Resignation("a large commit cannot be applied: " + reason, true);
+      } else if (outcome instanceof ExecutorTableAccess.Commit.IndexUnavailable) {
+        throw new Resignation("a large commit cannot be applied: an index is unavailable", true);
       } else if (!isPending()) {
         throw new Resignation("the marker of a large commit was deleted", true);
       } else {

@@ -27,9 +27,10 @@ import org.junit.jupiter.api.Test;
 
 /// A unique index does not interrupt the Redis commands that do not depend on it.
 final class RedisIndexInteractionTest {
+  private static final String LARGE_WRITES =
+      "for i = 1, 40 do redis.call('set', 'b' .. i, string.rep('x', 50000)) end";
   private static final String LARGE_SCRIPT =
-      "for i = 1, 40 do redis.call('set', 'b' .. i, string.rep('x', 50000)) end"
-          + " redis.call('hset', 'bob', 'email', 'a')";
+      LARGE_WRITES + " redis.call('hset', 'bob', 'email', 'a')";
 
   private static void createIndex(RedisScenario it) {
     IndexSpec index = IndexSpec.global("i", "@hash.email");
@@ -91,13 +92,7 @@ final class RedisIndexInteractionTest {
   void anUnavailableIndexFailsOnlyTheCommandsThatChangeIt() {
     RedisScenario.run(
         it -> {
-          RedisScenario.Gateway leader = withOwner(it);
-          createIndex(it);
-          it.world.runFor(10 * SECOND);
-          Reply found = it.admin.await(new Call.GetTable(TABLE + ".i", 10 * SECOND));
-          Table rows = assertInstanceOf(Reply.TableIs.class, found).table();
-          it.world.network().dropFrames(frame -> hasMessageOf(rows, frame));
-          it.world.runFor(5 * SECOND);
+          RedisScenario.Gateway leader = withUnavailableIndex(it);
           List<String> reports = it.collectReports();
 
           RedisScenario.Sent indexed = leader.send("hset", "bob", "email", "b");
@@ -105,9 +100,47 @@ final class RedisIndexInteractionTest {
 
           assertEquals("OK", other.received());
           String reply = indexed.received();
-          assertTrue(reply.startsWith("ERR not executed"), reply);
+          assertTrue(reply.startsWith("TRYAGAIN not executed"), reply);
           assertEquals(List.of(), reports);
         });
+  }
+
+  @Test
+  void aLargeCommitThatNeedsAnUnavailableIndexDoesNotBlockOtherWrites() {
+    RedisScenario.run(
+        it -> {
+          RedisScenario.Gateway leader = withUnavailableIndex(it);
+
+          String reply = leader.ask("eval", LARGE_WRITES + " redis.call('del', 'ann')", "0");
+
+          assertTrue(reply.startsWith("TRYAGAIN not executed"), reply);
+          assertEquals("0", leader.ask("exists", "b1"));
+          assertEquals("1", leader.ask("eval", LARGE_WRITES + " return 1", "0"));
+        });
+  }
+
+  @Test
+  void aLargeCommitCanRemoveEntriesOfAnAvailableIndex() {
+    RedisScenario.run(
+        it -> {
+          RedisScenario.Gateway leader = withOwner(it);
+          createIndex(it);
+          it.world.runFor(10 * SECOND);
+
+          assertEquals(
+              "1", leader.ask("eval", LARGE_WRITES + " return redis.call('del', 'ann')", "0"));
+        });
+  }
+
+  private static RedisScenario.Gateway withUnavailableIndex(RedisScenario it) {
+    RedisScenario.Gateway leader = withOwner(it);
+    createIndex(it);
+    it.world.runFor(10 * SECOND);
+    Reply found = it.admin.await(new Call.GetTable(TABLE + ".i", 10 * SECOND));
+    Table rows = assertInstanceOf(Reply.TableIs.class, found).table();
+    it.world.network().dropFrames(frame -> hasMessageOf(rows, frame));
+    it.world.runFor(5 * SECOND);
+    return leader;
   }
 
   @Test
