@@ -11,7 +11,26 @@ import tools.jackson.databind.JsonNode;
 /// them. Their values are exact, but such results are not. A cast accepts the rounding.
 final class FloatArithmetic {
   private static final Set<String> ARITHMETIC =
-      Set.of("+", "-", "*", "%", "add", "subtract", "multiply", "sum", "product", "list_sum");
+      Set.of(
+          "+",
+          "-",
+          "*",
+          "%",
+          "add",
+          "subtract",
+          "multiply",
+          "sum",
+          "product",
+          "list_sum",
+          "fsum",
+          "sumkahan",
+          "kahan_sum",
+          "list_product",
+          "list_aggregate",
+          "list_aggr",
+          "array_aggregate",
+          "array_aggr",
+          "aggregate");
 
   private final JsonNode tree;
   private final List<Token> tokens;
@@ -56,6 +75,16 @@ final class FloatArithmetic {
     JsonNode columns = node.path(node.has("aliases") ? "aliases" : "column_name_alias");
     if (!columns.isEmpty() && (node.has("table_name") || usesFloat(node))) {
       columns.forEach(name -> floats.add(SqlIdentifiers.fold(name.asString(""))));
+    }
+    for (JsonNode renamed : node.path("rename_list")) {
+      if (floats.contains(SqlIdentifiers.fold(renamed.path("key").path("column").asString("")))) {
+        floats.add(SqlIdentifiers.fold(renamed.path("value").asString("")));
+      }
+    }
+    // Which columns an UNPIVOT combines can depend on the schema, so any of the fields may be one.
+    if (!floats.isEmpty()) {
+      node.path("unpivot_names")
+          .forEach(name -> floats.add(SqlIdentifiers.fold(name.asString(""))));
     }
     for (JsonNode item : node.path("select_list")) {
       if (!item.path("alias").asString("").isEmpty() && usesFloat(item)) {

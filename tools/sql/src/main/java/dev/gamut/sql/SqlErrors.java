@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Turns DuckDB's errors into messages with a remedy.
 final class SqlErrors {
   private static final Pattern MISSING_TABLE =
-      Pattern.compile("Table with name (.+) does not exist");
+      Pattern.compile("Table with name (.+?) does not exist");
   private static final Pattern LINE = Pattern.compile("(?m)^LINE (\\d{1,9}):");
 
   private SqlErrors() {}

@@ -228,6 +228,20 @@ final class StoredValuesTest {
   }
 
   @Test
+  void everySumOfADoubleFieldExitsWithFour() {
+    fill("wide", "{\"x\":1e-30}", "{\"x\":1e30}", "{\"x\":0.1}");
+    for (String query :
+        List.of(
+            "select sum(z) from (select * rename (x as z) from wide)",
+            "select sum(v) from (unpivot (select x from wide) on x into name n value v)",
+            "select fsum(x) from wide",
+            "select list_aggregate(list(x), 'sum') from wide")) {
+      assertEquals(4, node.run("sql", query).exit(), query);
+    }
+    assertTrue(node.run("sql", "from wide.x").err().contains("there is no table \"wide.x\""));
+  }
+
+  @Test
   void aFieldOfMixedTypesKeepsEveryValue() {
     fill(
         "shops",
