@@ -67,7 +67,8 @@ public final class LossSafety {
         lost,
         lost,
         name.equals(SystemTables.LOCKS)
-            ? "export the tables with `gamut export` and import them into a new cluster"
+            ? "export the tables with `gamut export`, restore a backup into a new cluster, and"
+                + " import them there; see docs/how-to/operate/runbook.md"
             : Text.format(
                 "export the remaining data with `gamut export %s --level eventual`, drop"
                     + " the table, and import the data into a new table",
