@@ -420,6 +420,11 @@ public final class Raft {
     return recovery.isNewGroup();
   }
 
+  /// Returns whether this replica and others have lost data, and the rest are no majority.
+  public boolean hasLostMajority() {
+    return recovery.hasLostMajority();
+  }
+
   /// Returns whether this replica is waiting for a complete snapshot, and counts toward no majority
   /// until it has one.
   public boolean isInstalling() {

@@ -9,7 +9,9 @@ import dev.gamut.replication.raft.message.RaftMessage.RecoveryResponse;
 import dev.gamut.replication.raft.message.RaftRole;
 import dev.gamut.replication.raft.message.RaftTimer;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Restores the right to vote of a replica that has lost durable state, and responds to other
@@ -61,6 +63,9 @@ public final class RaftVoterRecovery {
   private final Set<NodeId> everBlank = new HashSet<>();
   private final Set<NodeId> askedBack = new HashSet<>();
 
+  /// When each voter last responded that it is recovering too.
+  private final Map<NodeId, Long> recoveringAtNanos = new TreeMap<>();
+
   /// The commit index in the leader's response; 0 until the leader has reported one.
   private long leaderCommit;
 
@@ -109,6 +114,22 @@ public final class RaftVoterRecovery {
   /// empty. The replica has then lost nothing, whatever it has received since.
   boolean isNewGroup() {
     return state.blank && state.quorum.areOtherVoters(everBlank::contains);
+  }
+
+  /// Returns whether the group has a history, but this replica and so many others are recovering
+  /// that the rest cannot elect a leader. Unless one still leads, none of them can recover.
+  boolean hasLostMajority() {
+    if (!state.behind || answers == 0 || state.quorum.self() < 0) {
+      return false;
+    }
+    long recovering = 1L << state.quorum.self();
+    for (int slot = 0; slot < state.quorum.size(); slot++) {
+      Long at = recoveringAtNanos.get(state.quorum.node(slot));
+      if (at != null && state.nowNanos() - at <= 2 * state.config.electionTimeoutMaxNanos()) {
+        recovering |= 1L << slot;
+      }
+    }
+    return !state.quorum.reached(~recovering);
   }
 
   private void finish() {
@@ -185,6 +206,11 @@ public final class RaftVoterRecovery {
     }
     if (response.blank()) {
       blanks |= 1L << slot;
+    }
+    if (response.behind()) {
+      recoveringAtNanos.put(from, state.nowNanos());
+    } else {
+      recoveringAtNanos.remove(from);
     }
     if (response.leads() && response.term() == state.term) {
       leaderCommit = response.commit();

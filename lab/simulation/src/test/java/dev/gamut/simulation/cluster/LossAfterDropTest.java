@@ -14,6 +14,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.world.StorageImage;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
 import java.util.Set;
@@ -75,6 +76,22 @@ final class LossAfterDropTest {
     moveAndDrop();
     lose(replica(0), replica(1));
     assertTrue(isForgottenWithin(90));
+  }
+
+  @Test
+  void theTableIsForgottenIfItsMajorityHasEmptyDisks() {
+    cluster.world.runFor(2 * SECOND);
+    // The first nodes are the catalog's voters, which must keep their majority.
+    List<NodeId> wiped = partition.replicas().stream().sorted().skip(1).toList();
+    for (NodeId node : wiped) {
+      cluster.machine(node).crash();
+      cluster.cluster.replaceDisk(cluster.machine(node), StorageImage.EMPTY);
+    }
+    wiped.forEach(node -> cluster.machine(node).restart());
+    cluster.world.runFor(20 * SECOND);
+    Reply _ = cluster.call(new AdminCall(new CatalogChange.DropTable("t"), true, 10 * SECOND));
+    assertFalse(cluster.cluster.latest().dropped().isEmpty());
+    assertTrue(isForgottenWithin(60));
   }
 
   private NodeId replica(int index) {

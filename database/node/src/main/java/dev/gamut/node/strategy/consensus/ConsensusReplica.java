@@ -96,6 +96,7 @@ public final class ConsensusReplica extends ProtocolEventProcessor<RaftEvent> im
   private Applier applier;
   private @Nullable NodeId reportedLeader;
   private boolean closed;
+  private int closeRequests;
 
   record Origin(
       RaftInitialState start,
@@ -220,6 +221,12 @@ public final class ConsensusReplica extends ProtocolEventProcessor<RaftEvent> im
         && tryServeLocally(call, read)) {
       return;
     }
+    if (operation instanceof Operation.OfTransaction(TransactionRequest.Close _)
+        && raft.responsiveLeader(host.monotonicNanos()) == null
+        && raft.role() != RaftRole.LEADER) {
+      call.answer(closeWithoutLeader(), null);
+      return;
+    }
     if (raft.role() != RaftRole.LEADER) {
       call.answer(
           ReplicaErrorResponses.notLeader(raft.responsiveLeader(host.monotonicNanos())), null);
@@ -247,6 +254,18 @@ public final class ConsensusReplica extends ProtocolEventProcessor<RaftEvent> im
       case Operation.NodeRead _ -> throw new IllegalStateException("answered by the node: " + call);
     }
     host.touch();
+  }
+
+  /// Confirms that a dropped table's transactions are closed if they are lost with the majority.
+  /// Only an emptied replica can know that, so the others redirect the request to each replica in
+  /// turn.
+  private Result closeWithoutLeader() {
+    if (raft.hasLostMajority()) {
+      return new Result.Missing();
+    }
+    List<NodeId> replicas = descriptor.replicas();
+    NodeId next = replicas.get(Math.floorMod(closeRequests++, replicas.size()));
+    return ReplicaErrorResponses.notLeader(next.equals(host.self()) ? null : next);
   }
 
   @Override
