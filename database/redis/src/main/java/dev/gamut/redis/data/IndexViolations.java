@@ -46,12 +46,21 @@ public final class IndexViolations {
         if (index.isUnique() && !entries.isEmpty()) {
           return Text.format(
               "a command, transaction or script that writes values of the unique index '%s' is"
-                  + " limited to one commit of 2 MiB",
+                  + " limited to one commit of 2 MiB, and to 10,000 index entries of 512 KiB in"
+                  + " total",
               name);
         }
       }
     }
     return null;
+  }
+
+  /// Returns the unique indexes of a table.
+  public static List<SynchronousIndex> uniqueIndexes(Catalog catalog, Table table) {
+    return SynchronousIndex.tablesOf(catalog, table).stream()
+        .map(rows -> requireNonNull(SynchronousIndex.of(rows.spec())))
+        .filter(SynchronousIndex::isUnique)
+        .toList();
   }
 
   /// Returns the entries of a value in an index; none for null.

@@ -2,8 +2,10 @@ package dev.gamut.redis.data;
 
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Limits;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The properties of a Redis database that commands depend on.
@@ -12,12 +14,14 @@ import org.jspecify.annotations.Nullable;
 /// @param restriction why the database has no ordered executor, with the remedy; null if it has one
 /// @param isIndexed whether the table has secondary indexes
 /// @param commandBytes the memory that one attempt may use
+/// @param uniqueIndexes those from which a collection must not escape by becoming large
 public record RedisDatabaseInfo(
     TableSpec table,
     @Nullable String restriction,
     boolean isIndexed,
     Layout layout,
-    long commandBytes) {
+    long commandBytes,
+    List<SynchronousIndex> uniqueIndexes) {
   /// The memory that one attempt may use on a node with a large heap.
   public static final long COMMAND_BYTES_MAX = 64 << 20;
 
@@ -31,6 +35,16 @@ public record RedisDatabaseInfo(
   /// @param pageCount the most entries in a page of a tree
   public record Layout(int inlineCount, int inlineBytes, int pageCount) {
     public static final Layout DEFAULT = new Layout(128, 16 << 10, 32);
+  }
+
+  /// Describes a database in which no indexed collection can become large.
+  public RedisDatabaseInfo(
+      TableSpec table,
+      @Nullable String restriction,
+      boolean isIndexed,
+      Layout layout,
+      long commandBytes) {
+    this(table, restriction, isIndexed, layout, commandBytes, List.of());
   }
 
   /// Returns the size limit of one item.

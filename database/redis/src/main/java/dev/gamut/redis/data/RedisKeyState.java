@@ -86,7 +86,7 @@ public final class RedisKeyState {
       // A blind delete of a missing key would count as a change for `WATCH`.
       var _ = version();
     }
-    value = after == null || deletes ? null : keys.fit(after);
+    value = after == null || deletes ? null : keys.fit(key, after);
     deadline = value == null ? 0 : until;
     valueBytes = chargeGrowth(valueBytes, value == null ? 0 : RedisItemFormat.memoryOf(value));
     isDecoded = true;

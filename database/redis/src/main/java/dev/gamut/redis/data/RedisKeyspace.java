@@ -7,6 +7,7 @@ import dev.gamut.base.Text;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limits;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.Value;
 import dev.gamut.redis.protocol.AttemptAborted;
 import dev.gamut.redis.protocol.RedisError;
@@ -159,7 +160,7 @@ public final class RedisKeyspace {
 
   /// Returns a value in the form in which it is stored: a collection that has outgrown a document
   /// becomes one item per element.
-  RedisValue fit(RedisValue value) {
+  RedisValue fit(Bytes key, RedisValue value) {
     if (value instanceof RedisValue.Scalar(Value held)) {
       requireFits(held.bytes().length());
       return value;
@@ -175,7 +176,31 @@ public final class RedisKeyspace {
             : value.fitsInline(
                 database.layout().inlineCount(),
                 Math.min(database.layout().inlineBytes(), database.valueSizeMax() / 8));
-    return isSmall ? value : value.copyTo(newElements());
+    return isSmall || mustStayDocument(key, value) ? value : value.copyTo(newElements());
+  }
+
+  /// Returns whether a collection has values in a unique index, which a large one would release.
+  ///
+  /// @throws AttemptAborted if it does, but exceeds the size of a document
+  private boolean mustStayDocument(Bytes key, RedisValue value) {
+    for (SynchronousIndex index : database.uniqueIndexes()) {
+      Value document = RedisItemFormat.write(value);
+      if (IndexViolations.entriesOf(index, Key.of(key), document).isEmpty()) {
+        continue;
+      }
+      if (document.bytes().length() > database.valueSizeMax()) {
+        throw new AttemptAborted(
+            Text.format(
+                "would store a %s of %,d bytes, and the limit is %,d because it has values in the"
+                    + " unique index '%s'",
+                value.type(),
+                document.bytes().length(),
+                database.valueSizeMax(),
+                index.index().name()));
+      }
+      return true;
+    }
+    return false;
   }
 
   CollectionElements newElements() {

@@ -16,7 +16,6 @@ import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.WriteTerms;
-import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
@@ -93,6 +92,8 @@ final class ExecutorTableAccess {
   /// the fence, so the local replica has their internal items, which saves three round trips.
   private @Nullable SessionMarks takeover;
 
+  final IndexAvailability indexes;
+
   /// What the commits declare, for the check before a table is converted.
   RequestIntent intent = RequestIntent.BATCH;
 
@@ -126,6 +127,7 @@ final class ExecutorTableAccess {
   ExecutorTableAccess(RedisHost host, Table table) {
     this.host = host;
     this.table = table;
+    this.indexes = new IndexAvailability(host, table, this::readStored);
   }
 
   long origin() {
@@ -135,39 +137,6 @@ final class ExecutorTableAccess {
   /// See [IndexViolations#ofStaging].
   @Nullable String stagingFault(List<ItemWrite> writes) {
     return IndexViolations.ofStaging(host.catalog(), table, writes);
-  }
-
-  /// Returns whether the writes may change the entries of a synchronous index that is unavailable.
-  /// A staged commit checks this before its decision, after which it would block all other writes.
-  boolean needsUnavailableIndex(List<ItemWrite> writes) {
-    for (Table rows : SynchronousIndex.tablesOf(host.catalog(), table)) {
-      SynchronousIndex index = requireNonNull(SynchronousIndex.of(rows.spec()));
-      if (!isAvailable(rows) && writes.stream().anyMatch(write -> hasEntries(index, write))) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private boolean isAvailable(Table rows) {
-    ReadTerms terms =
-        new ReadTerms(Level.linearizable(), false, timeoutNanos())
-            .withIntent(RequestIntent.INTERNAL);
-    Call probe = new Call.GetMany(rows.name(), IndexRows.seals(rows), terms);
-    Reply reply = host.steps().await(done -> host.call(RedisHost.NODE, probe, done));
-    return reply instanceof Reply.Many(List<Reply> each)
-        && each.stream().allMatch(Reply.Read.class::isInstance);
-  }
-
-  /// Returns whether an index has entries for a key before or after a write.
-  private boolean hasEntries(SynchronousIndex index, ItemWrite write) {
-    if (RedisInternalKeys.isInternal(write.key())) {
-      return false;
-    }
-    Item.Sibling before = read(List.of(write.key()), Level.linearizable(), 0).getFirst().item();
-    return !IndexViolations.entriesOf(index, write.key(), write.value()).isEmpty()
-        || (before != null
-            && !IndexViolations.entriesOf(index, write.key(), before.value()).isEmpty());
   }
 
   boolean isDiskFull() {
@@ -335,8 +304,13 @@ final class ExecutorTableAccess {
 
   /// Returns the value of an item by a linearizable read, or null.
   @Nullable Bytes readValue(Key key) {
+    Value value = readStored(key);
+    return value == null ? null : value.bytes();
+  }
+
+  private @Nullable Value readStored(Key key) {
     Item.Sibling item = read(List.of(key), Level.linearizable(), 0).getFirst().item();
-    return item == null ? null : item.value().bytes();
+    return item == null ? null : item.value();
   }
 
   /// Returns the version of an item by a linearizable read, or null.
@@ -416,6 +390,9 @@ final class ExecutorTableAccess {
         return REPLIES_TOO_LARGE;
       }
     }
+    if (indexes.rejects(writes)) {
+      return new Commit.IndexUnavailable();
+    }
     WriteTerms terms = terms(intent);
     Condition always = new Condition.Always();
     Map<Key, Condition> unwritten = new LinkedHashMap<>(conditions);
@@ -474,6 +451,7 @@ final class ExecutorTableAccess {
         && !writes.stream().allMatch(it -> RedisInternalKeys.isInternal(it.key()))
         && !SynchronousIndex.tablesOf(host.catalog(), table).isEmpty()) {
       requireFence();
+      indexes.suspect(writes);
       return new Commit.IndexUnavailable();
     }
     return outcome(reply, writes);

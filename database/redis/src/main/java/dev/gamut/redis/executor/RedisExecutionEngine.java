@@ -5,6 +5,7 @@ import dev.gamut.model.Table;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.RedisSizeLimits;
 import dev.gamut.redis.command.PubSubMessage;
+import dev.gamut.redis.data.IndexViolations;
 import dev.gamut.redis.data.RedisDatabaseInfo;
 import dev.gamut.redis.data.RedisInternalKeys;
 import dev.gamut.redis.protocol.Resp;
@@ -136,7 +137,8 @@ public final class RedisExecutionEngine {
             null,
             !group.table().indexes().isEmpty(),
             state.tuning.layout(),
-            state.tuning.commandBytes());
+            state.tuning.commandBytes(),
+            IndexViolations.uniqueIndexes(state.host.catalog(), group.table()));
     RedisGroupRun run = new RedisGroupRun(state, database, tasks, group.reserve());
     List<PubSubMessage> published = List.of();
     int count = 0;

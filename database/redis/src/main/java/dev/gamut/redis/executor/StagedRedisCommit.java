@@ -135,7 +135,8 @@ final class StagedRedisCommit {
     if (isApplied(outcome) && fault != null) {
       outcome = new ExecutorTableAccess.Commit.Rejected(fault, false);
     }
-    if (isApplied(outcome) && access.needsUnavailableIndex(staged)) {
+    // Once it is decided, a commit that waits for an index blocks all other writes.
+    if (isApplied(outcome) && !access.indexes.confirm(staged)) {
       outcome = new ExecutorTableAccess.Commit.IndexUnavailable();
     }
     outcome = isApplied(outcome) ? decide(deciding, set.conditions(), watches, chunks) : outcome;

@@ -84,6 +84,20 @@ final class RedisUniqueIndexTest {
     }
   }
 
+  @Test
+  void aHashCannotLeaveTheIndexByBecomingLarge() throws IOException {
+    try (RespClient client = connect(1)) {
+      String grow = "eval \"return redis.call('hset', KEYS[1], ARGV[1], string.rep('x', 6e5))\" 1 ";
+      assertEquals(":1", client.ask("hset big email big"));
+      assertEquals(":1", client.ask(grow + "big one"));
+      String reply = client.ask(grow + "big two");
+      assertTrue(reply.startsWith("-ERR") && reply.contains("unique index 'by-email'"), reply);
+      assertDuplicate("big", client.ask("hset rival email big"));
+      assertEquals(":1", client.ask(grow + "unindexed one"));
+      assertEquals(":1", client.ask(grow + "unindexed two"));
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void removingAValueFreesIt(int database) throws IOException {

@@ -120,6 +120,26 @@ final class RedisIndexInteractionTest {
   }
 
   @Test
+  void retriesThatNeedAnUnavailableIndexDoNotDelayOtherCommands() {
+    RedisScenario.run(
+        it -> {
+          RedisScenario.Gateway leader = withUnavailableIndex(it);
+          for (int i = 0; i < 2; i++) {
+            assertTrue(leader.ask("hset", "bob", "email", "b").startsWith("TRYAGAIN"));
+          }
+          long start = it.world.nowNanos();
+
+          assertTrue(leader.ask("hset", "bob", "email", "b").startsWith("TRYAGAIN"));
+          assertEquals("1", leader.ask("hset", "ann", "name", "Ann"));
+
+          assertTrue(it.world.nowNanos() - start < SECOND / 2);
+          it.world.network().dropFrames(_ -> false);
+          it.world.runFor(10 * SECOND);
+          assertEquals("1", leader.ask("hset", "bob", "email", "b"));
+        });
+  }
+
+  @Test
   void aLargeCommitCanRemoveEntriesOfAnAvailableIndex() {
     RedisScenario.run(
         it -> {
