@@ -1,5 +1,6 @@
 package dev.gamut.gateway.http;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -94,7 +95,9 @@ final class TransactionRangeRoutesTest {
     assertTrue(expect(412, commit(reads)).toString().contains(other));
     expect(412, commit(List.of("{'table':'empty','key':'a','ifPresent':true}")));
     expect(404, commit(List.of("{'table':'empty','index':'none','equal':1,'ifOnly':[]}")));
-    assertFalse(gateway.node().catalog().table("empty").isCut());
+    expect(400, commit(List.of("{'table':'empty','index':'u','from':1,'ifOnly':[]}")));
+    expect(400, send("get", "/v1/tables/empty/indexes/u/items?from=1", ""));
+    assertFalse(requireNonNull(gateway.node().catalog().table("empty")).isCut());
   }
 
   @Test

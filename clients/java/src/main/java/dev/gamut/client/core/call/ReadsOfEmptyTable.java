@@ -8,6 +8,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Condition;
 import dev.gamut.model.GlobalIndex;
+import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.Table;
@@ -66,8 +67,10 @@ final class ReadsOfEmptyTable {
     }
     String name = entries.range().index();
     SynchronousIndex synchronous = SynchronousIndex.find(catalog, table.name(), name);
+    IndexSpec found = table.index(name);
+    IndexSpec local = found != null && found.scope() == IndexSpec.Scope.LOCAL ? found : null;
     return entries.fault(
-        synchronous == null ? table.index(name) : synchronous.index(),
+        synchronous == null ? local : synchronous.index(),
         catalog.table(GlobalIndex.tableName(table.name(), name)));
   }
 

@@ -12,10 +12,12 @@ import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SelectiveRead;
 import dev.gamut.client.core.SliceScan;
+import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.ClientErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.IndexRange;
+import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
@@ -64,6 +66,10 @@ final class UnsplitTables {
       case Call.Query(var unused, IndexRange range, var unused2, var unused3)
           when table.index(range.index()) == null ->
           context.reply(ClientErrorMessages.noSuchIndex(range.index(), table));
+      case Call.Query(var unused, IndexRange range, var unused2, var unused3)
+          when requireNonNull(table.index(range.index())).scope() != IndexSpec.Scope.LOCAL
+              && IndexRows.range(range) == null ->
+          context.reply(GlobalQuery.firstValueRequired(requireNonNull(table.index(range.index()))));
       case Call.Query unused ->
           readUnsplit(context, table, new Reply.Queried(List.of(), null, List.of()));
       case Call.ReadChanges read when read.waitMillis() == ConfirmedRead.WAIT ->
