@@ -28,6 +28,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -257,12 +258,31 @@ public final class ImportRun {
 
   private void settle(UnderWay sent) throws IOException, InterruptedException {
     Map<Line, String> rejected = new TreeMap<>(LINE_ORDER);
+    NavigableMap<Line, DuplicateValue> blocked = new TreeMap<>(LINE_ORDER);
+    Set<Key> rewritten = new HashSet<>();
     List<Line> next = sent.lines();
     for (boolean isFirst = true; !next.isEmpty(); isFirst = false) {
-      Map<Line, String> round = writeAll(next, isFirst ? sent.answer() : write(next));
-      rejected.putAll(round);
+      next.forEach(rejected::remove);
+      next.forEach(blocked::remove);
+      Failures round = writeAll(next, isFirst ? sent.answer() : write(next));
+      rejected.putAll(round.rejected());
+      blocked.putAll(round.blocked());
+      for (Line line : isFirst ? List.<Line>of() : next) {
+        if (!round.rejected().containsKey(line)) {
+          Key key = line.wanted().key();
+          rewritten.add(key);
+          blocked.headMap(line).keySet().removeIf(earlier -> earlier.wanted().key().equals(key));
+        }
+      }
       next =
-          round.keySet().stream().map(it -> it.others().poll()).filter(Objects::nonNull).toList();
+          round.rejected().keySet().stream()
+              .map(it -> it.others().poll())
+              .filter(Objects::nonNull)
+              .toList();
+      if (next.isEmpty() && !plan.ifAbsent()) {
+        next = unblocked(blocked, rewritten);
+        rewritten.clear();
+      }
     }
     for (Map.Entry<Line, String> each : rejected.entrySet()) {
       reject(each.getKey().entry(), each.getValue());
@@ -271,12 +291,24 @@ public final class ImportRun {
     share = sent.share();
   }
 
-  /// Waits for records, and returns the rejected ones with their reasons.
+  /// Returns each key's last duplicate whose value was in one of the rewritten documents.
+  private static List<Line> unblocked(Map<Line, DuplicateValue> blocked, Set<Key> rewritten) {
+    Map<Key, Line> last = new LinkedHashMap<>();
+    blocked.forEach(
+        (line, duplicate) -> {
+          if (rewritten.contains(duplicate.existing())) {
+            last.put(line.wanted().key(), line);
+          }
+        });
+    return List.copyOf(last.values());
+  }
+
+  /// Waits for records, and returns the rejected ones, which include the blocked ones.
   ///
   /// Records are written concurrently, so one can overtake the earlier record that frees its unique
   /// value. Each duplicate is therefore resent once all earlier records have ended, and again
   /// whenever that rewrites the document that blocks it.
-  private Map<Line, String> writeAll(List<Line> sent, CompletableFuture<List<Reply>> answer)
+  private Failures writeAll(List<Line> sent, CompletableFuture<List<Reply>> answer)
       throws InterruptedException {
     Map<Line, DuplicateValue> blocked = new TreeMap<>(LINE_ORDER);
     Failures failures = new Failures(blocked, new TreeMap<>(LINE_ORDER));
@@ -296,7 +328,7 @@ public final class ImportRun {
               .toList();
     }
     blocked.forEach((line, duplicate) -> failures.rejected().put(line, duplicate.reason()));
-    return failures.rejected();
+    return failures;
   }
 
   /// Retries records until each is written, skipped, or added to `failures`.
@@ -359,6 +391,7 @@ public final class ImportRun {
     for (Line earlier : line.others().reversed()) {
       repeated.add(line.wanted().key(), earlier.entry().line());
     }
+    line.others().clear();
     repeated.add(line.wanted().key(), line.entry().line());
   }
 

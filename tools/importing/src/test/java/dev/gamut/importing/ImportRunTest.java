@@ -137,6 +137,14 @@ final class ImportRunTest {
   }
 
   @Test
+  void twoKeysCanSwapTheirValuesByWayOfAThird() throws IOException, InterruptedException {
+    Unique table = new Unique();
+    assertEquals(2, write(table, 0, record(1, 1), record(2, 2)));
+    assertEquals(3, write(table, 0, record(1, 0), record(2, 1), record(1, 2)));
+    assertEquals(Map.of(":1}", Key.of("2"), ":2}", Key.of("1")), table.owners);
+  }
+
+  @Test
   void aDuplicateIsRejectedWithItsLineIndexAndKey() throws IOException, InterruptedException {
     Unique table = new Unique();
     assertEquals(1, write(table, 0, record(1, 1)));
