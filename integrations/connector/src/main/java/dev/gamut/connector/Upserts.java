@@ -3,6 +3,7 @@ package dev.gamut.connector;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.client.AsyncTable;
 import dev.gamut.client.Gamut;
@@ -20,6 +21,7 @@ import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
 import dev.gamut.model.Value;
+import dev.gamut.model.internal.SynchronousRows;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -46,9 +48,10 @@ import org.jspecify.annotations.Nullable;
 /// The writes of one key are applied in order, and those of different keys concurrently.
 ///
 /// In a table with a unique index, writes of different keys can depend on each other: one frees a
-/// value, and the next takes it. A round then ends before the first repeated key, so that a write
-/// cannot take a value that an earlier one still needs, and a duplicate is retried while the round
-/// also writes the document that has the value. No sequence that is valid in order is rejected.
+/// value, and the next takes it. A round then ends before the first repeated key or value, so that
+/// a write cannot take a value that an earlier one still needs, and a duplicate is retried while
+/// the round also writes the document that has the value. No sequence that is valid in order is
+/// rejected.
 public final class Upserts {
   /// Nodes shed larger bursts of batch requests, which costs more time than it saves.
   private static final int IN_FLIGHT_MAX = 100;
@@ -101,8 +104,7 @@ public final class Upserts {
     for (int i = 0; i < writes.size(); i++) {
       pending.computeIfAbsent(writes.get(i).key(), unused -> new ArrayDeque<>()).add(i);
     }
-    // The order of a round matters only if a key is repeated, so other batches save a request.
-    Boolean isOrdered = pending.size() == writes.size() ? Boolean.FALSE : null;
+    List<SynchronousIndex> unique = writes.size() == 1 ? List.of() : null;
     String trouble = null;
     while (!pending.isEmpty()) {
       if (remainingNanos.getAsLong() <= 0) {
@@ -113,22 +115,45 @@ public final class Upserts {
         Thread.sleep(PAUSE);
       }
       try {
-        if (isOrdered == null) {
-          isOrdered = hasUniqueIndex();
+        if (unique == null) {
+          unique = uniqueIndexes();
         }
-        trouble = applyRound(writes, nextWrites(pending.values(), isOrdered), pending, ended);
+        List<Integer> next = nextWrites(pending.values(), !unique.isEmpty());
+        trouble = applyRound(writes, untilRepeatedValue(writes, next, unique), pending, ended);
       } catch (GamutException e) {
         trouble = transientOrThrow(e);
       }
     }
   }
 
-  private boolean hasUniqueIndex() {
+  private List<SynchronousIndex> uniqueIndexes() {
     Catalog catalog = gamut.catalog();
     var found = catalog.table(table.name());
-    return found != null
-        && SynchronousIndex.tablesOf(catalog, found).stream()
-            .anyMatch(rows -> requireNonNull(SynchronousIndex.of(rows.spec())).isUnique());
+    return found == null
+        ? List.of()
+        : SynchronousIndex.tablesOf(catalog, found).stream()
+            .map(rows -> requireNonNull(SynchronousIndex.of(rows.spec())))
+            .filter(SynchronousIndex::isUnique)
+            .toList();
+  }
+
+  /// Returns the writes before the first that has the unique value of an earlier one.
+  private static List<Integer> untilRepeatedValue(
+      List<Write> writes, List<Integer> next, List<SynchronousIndex> unique) {
+    int end = next.size();
+    for (SynchronousIndex index : unique) {
+      Set<Bytes> taken = new HashSet<>();
+      for (int i = 0; i < end; i++) {
+        Write write = writes.get(next.get(i));
+        Set<Bytes> entries =
+            SynchronousRows.entriesOf(index.index().fields(), true, write.key(), write.value());
+        if (entries.stream().anyMatch(taken::contains)) {
+          end = i;
+        }
+        taken.addAll(entries);
+      }
+    }
+    return next.subList(0, end);
   }
 
   /// Removes the writes that end from `pending`, and returns why others must be retried, or null.

@@ -208,6 +208,18 @@ final class SinkTest {
   }
 
   @Test
+  void theLaterOfTwoRecordsWithOneUniqueValueIsRejected() {
+    Table table = GAMUT.createTable(TableSpec.consensus("rivals").withPartitions(2));
+    table.openUniqueIndex("by-seat", "seat");
+    for (int i = 0; i < 50; i++) {
+      add("first" + i, seat(i));
+      add("second" + i, seat(i));
+    }
+    put("rivals", "json", "all");
+    assertEquals(IntStream.range(0, 50).mapToObj(i -> 2L * i + 1).toList(), deadLetters);
+  }
+
+  @Test
   void uniqueValuesMoveBetweenKeysInTheOrderOfTheRecords() {
     Table table = GAMUT.createTable(TableSpec.consensus("moves").withPartitions(2));
     table.openUniqueIndex("by-seat", "seat");
