@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkException;
 
@@ -147,10 +148,15 @@ final class S3Requests {
 
   private static String describe(RuntimeException failure) {
     return failure instanceof AwsServiceException response && response.awsErrorDetails() != null
-        ? Text.format(
-            "%d %s: %s",
-            response.statusCode(), code(response), response.awsErrorDetails().errorMessage())
+        ? describe(response)
         : String.valueOf(failure.getMessage());
+  }
+
+  private static String describe(AwsServiceException response) {
+    AwsErrorDetails details = response.awsErrorDetails();
+    return details.errorCode() == null
+        ? "HTTP status " + response.statusCode()
+        : Text.format("%d %s: %s", response.statusCode(), code(response), details.errorMessage());
   }
 
   private static String remedy(RuntimeException failure) {

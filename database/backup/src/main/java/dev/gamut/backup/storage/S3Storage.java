@@ -155,6 +155,11 @@ public final class S3Storage implements BackupStorage {
               .build();
       ListObjectsV2Response page =
           requests.send("list " + directory, () -> client.listObjectsV2(request));
+      if (page.isTruncated() == null && page.name() == null) {
+        // The SDK parses an empty body, or a proxy's HTML page, as the last page.
+        throw new IOException(
+            location + " sent a response that is not a listing: check the store and its proxies");
+      }
       for (S3Object each : page.contents()) {
         String name = each.key().substring(prefix.length());
         isSorted &= name.compareTo(last) >= 0;

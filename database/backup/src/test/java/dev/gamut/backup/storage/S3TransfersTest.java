@@ -3,6 +3,7 @@ package dev.gamut.backup.storage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -38,7 +39,10 @@ final class S3TransfersTest {
   private static final Duration LIMIT = Duration.ofSeconds(3);
   private static final String CHUNK = RepositoryLayout.chunk("0".repeat(64));
   private static final byte[] BODY =
-      ("<ListBucketResult>" + " ".repeat(1_000) + "</ListBucketResult>").getBytes(UTF_8);
+      ("<ListBucketResult><IsTruncated>false</IsTruncated>"
+              + " ".repeat(1_000)
+              + "</ListBucketResult>")
+          .getBytes(UTF_8);
 
   /// Larger than the socket buffers.
   private static final int UPLOAD_BYTES = 24 << 20;
@@ -114,6 +118,13 @@ final class S3TransfersTest {
         default -> storage.delete(CHUNK);
       }
     }
+  }
+
+  @Test
+  void anEmptyResponseIsNotTheLastPageOfAListing() {
+    Handler empty = exchange -> exchange.sendResponseHeaders(200, -1);
+    String error = assertThrows(IOException.class, () -> transfer("list", empty)).toString();
+    assertTrue(error.contains("not a listing"), error);
   }
 
   @ParameterizedTest

@@ -88,7 +88,7 @@ final class S3SettingsTest {
           "<Contents><Key>"
               + MANIFEST
               + "</Key><LastModified>2026-01-01T00:00:00Z</LastModified><Size>1</Size></Contents>";
-      return "<ListBucketResult>"
+      return "<ListBucketResult><IsTruncated>false</IsTruncated>"
           + (request.contains("prefix=backups") ? manifest : "")
           + "</ListBucketResult>";
     }
