@@ -24,6 +24,7 @@ import dev.gamut.model.FencingTokens;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
+import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.Table;
@@ -344,6 +345,7 @@ public final class RestoreRun {
   /// Each replica of a leaderless table is loaded separately, so those that are down are excluded.
   private Table withoutStoppedNodes(Table table) throws InterruptedException {
     if (table.spec().strategy().ordersWrites()) {
+      noteMissingMajority(table);
       return table;
     }
     List<NodeId> stopped = calls.unavailableReplicas(table);
@@ -357,11 +359,37 @@ public final class RestoreRun {
       try {
         calls.take(new RestoreStep.Exclude(table.id(), node));
       } catch (BackupException failure) {
-        throw BackupException.unavailable(failure.text(), "Start the nodes that are down.");
+        throw BackupException.unavailable(failure.text(), remedyForStoppedNodes(name));
       }
       note(Text.format("%s is down: it rebuilds its replicas of %s when it returns", node, name));
     }
     return current(name);
+  }
+
+  /// Explains the wait for a partition that was placed mostly on nodes that are down.
+  private void noteMissingMajority(Table table) throws InterruptedException {
+    List<NodeId> stopped =
+        calls.client().members().stream()
+            .filter(member -> member.status() == null)
+            .map(member -> member.member().id())
+            .toList();
+    for (PartitionDescriptor partition : table.partitions()) {
+      List<NodeId> down = partition.replicas().stream().filter(stopped::contains).toList();
+      if (2 * down.size() >= partition.replicas().size()) {
+        String name = TableRestore.target(table.spec());
+        output.progress(
+            Text.format(
+                "table %s cannot be loaded without the nodes %s. %s",
+                name, down, remedyForStoppedNodes(name)));
+        return;
+      }
+    }
+  }
+
+  private static String remedyForStoppedNodes(String table) {
+    return "Start the nodes that are down. If they are lost, run `gamut restore abandon "
+        + table
+        + "`, then `gamut node drain NODE --lost --wait 0` for each, and restore again.";
   }
 
   private void addIndexes(Table table, TableBackup saved, IndexSpec.Scope scope)
