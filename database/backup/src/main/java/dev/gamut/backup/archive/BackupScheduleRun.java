@@ -27,6 +27,8 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +67,9 @@ public final class BackupScheduleRun {
 
   /// The points that were stored since the last refresh.
   private final List<String> unverified = new ArrayList<>();
+
+  /// For each table that is not tracked, in how many consecutive points it was not.
+  private Map<Integer, Integer> untrackedPoints = Map.of();
 
   private BackupStatus reported = BackupStatus.NONE;
   private String pointError;
@@ -217,6 +222,7 @@ public final class BackupScheduleRun {
       RestorePoint point = archiver.takePoint(repository.backups().storage(), host::requireCurrent);
       unverified.add(point.id());
       failedPoints = 0;
+      countUntracked(point);
       error = fault(point);
       evaluate(point, started);
     } catch (IOException | BackupException e) {
@@ -239,23 +245,44 @@ public final class BackupScheduleRun {
           + point.id()
           + ". Correct the clocks, and move the schedule to a new location.";
     }
-    return point.manifest().isComplete()
+    List<TableBackup> expected =
+        point.manifest().tables().stream().filter(table -> !awaitsTracking(table)).toList();
+    List<String> missing = point.manifest().with(expected).missing();
+    return missing.isEmpty()
         ? ""
-        : "the last restore point is incomplete: " + String.join("; ", point.manifest().missing());
+        : "the last restore point is incomplete: " + String.join("; ", missing);
+  }
+
+  private void countUntracked(RestorePoint point) {
+    Map<Integer, Integer> counts = new TreeMap<>();
+    for (TableBackup table : point.manifest().tables()) {
+      if (!archiver.isTracked(table)) {
+        int id = table.tracking().table();
+        counts.put(id, untrackedPoints.getOrDefault(id, 0) + 1);
+      }
+    }
+    untrackedPoints = counts;
+  }
+
+  /// Returns whether the replicas of a table may still be starting to track its changes.
+  private boolean awaitsTracking(TableBackup table) {
+    Integer points = untrackedPoints.get(table.tracking().table());
+    return points != null && points <= EARLY_POINTS_MAX;
   }
 
   private void evaluate(RestorePoint point, long startedNanos) {
     Archive archive = repository.archive(lineage);
-    List<TableBackup> available =
-        point.manifest().tables().stream().filter(TableBackup::isComplete).toList();
-    boolean awaitsTracking = !available.stream().allMatch(archiver::isTracked);
-    earlyPoints = awaitsTracking ? earlyPoints + 1 : 0;
-    if (awaitsTracking && earlyPoints <= EARLY_POINTS_MAX) {
+    List<TableBackup> tables = point.manifest().tables();
+    boolean isEarly = tables.stream().anyMatch(this::awaitsTracking);
+    if (isEarly) {
       nextPointNanos = startedNanos + EARLY_POINT_NANOS;
-    } else {
+    }
+    earlyPoints = isEarly ? earlyPoints + 1 : 0;
+    if (earlyPoints == 0 || earlyPoints > EARLY_POINTS_MAX) {
       hasPoint = true;
       List<Integer> lacking =
-          available.stream()
+          tables.stream()
+              .filter(TableBackup::isComplete)
               .filter(table -> archiver.isTracked(table) && archive.basesOf(point, table).isEmpty())
               .map(table -> table.tracking().table())
               .toList();
