@@ -23,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,11 +40,17 @@ final class IndexAvailability {
   private final Table table;
   private final Function<Key, @Nullable Value> stored;
 
-  /// Updated by the executor, and by responses on the event loop.
-  private final Map<PartitionId, Suspicion> suspected = new ConcurrentHashMap<>();
+  private final Map<PartitionId, Probe> suspected = new LinkedHashMap<>();
 
   /// The period in which a partition counts as unavailable.
-  private record Suspicion(long fromNanos, long untilNanos, boolean isProbed) {}
+  private record Suspicion(long fromNanos, long untilNanos, boolean isProbed) {
+    static final Suspicion NONE = new Suspicion(Long.MAX_VALUE, Long.MIN_VALUE, false);
+  }
+
+  /// A read of a partition. Its response updates the suspicion from the event loop.
+  private static final class Probe {
+    volatile Suspicion suspicion = Suspicion.NONE;
+  }
 
   /// @param stored returns the current value of a key, or null
   IndexAvailability(RedisHost host, Table table, Function<Key, @Nullable Value> stored) {
@@ -57,13 +62,12 @@ final class IndexAvailability {
   /// Returns whether writes change entries in a partition that is known to be unavailable.
   boolean rejects(List<ItemWrite> writes) {
     long now = host.nanos();
-    suspected.values().removeIf(suspicion -> now > suspicion.untilNanos());
+    suspected.values().removeIf(probe -> now > probe.suspicion.untilNanos());
     if (suspected.isEmpty()) {
       return false;
     }
     for (Map.Entry<PartitionId, Call> probe : probes(writes).entrySet()) {
-      Suspicion suspicion = suspected.get(probe.getKey());
-      if (suspicion != null && now >= suspicion.fromNanos()) {
+      if (now >= suspicionOf(probe.getKey()).fromNanos()) {
         start(probe.getKey(), probe.getValue());
         return true;
       }
@@ -91,29 +95,34 @@ final class IndexAvailability {
     return false;
   }
 
-  private void start(PartitionId partition, Call probe) {
-    Suspicion before = suspected.get(partition);
-    if (before != null && before.isProbed()) {
+  private Suspicion suspicionOf(PartitionId partition) {
+    Probe probe = suspected.get(partition);
+    return probe == null ? Suspicion.NONE : probe.suspicion;
+  }
+
+  private void start(PartitionId partition, Call read) {
+    Suspicion before = suspicionOf(partition);
+    if (before.isProbed()) {
       return;
     }
-    long fromNanos =
-        before == null ? host.nanos() + host.withRoundTrips(OVERDUE_NANOS, 3) : before.fromNanos();
-    suspected.put(partition, new Suspicion(fromNanos, Long.MAX_VALUE, true));
+    long overdueNanos = host.nanos() + host.withRoundTrips(OVERDUE_NANOS, 3);
+    Probe probe = new Probe();
+    probe.suspicion =
+        new Suspicion(Math.min(before.fromNanos(), overdueNanos), Long.MAX_VALUE, true);
+    suspected.put(partition, probe);
     boolean _ =
         host.steps()
             .<Boolean>await(
                 sent -> {
-                  host.call(RedisHost.NODE, probe, reply -> probed(partition, reply));
+                  host.call(RedisHost.NODE, read, reply -> probe.suspicion = after(reply));
                   sent.accept(true);
                 });
   }
 
-  private void probed(PartitionId partition, Reply reply) {
-    if (reply instanceof Reply.Read) {
-      suspected.remove(partition);
-    } else {
-      suspected.put(partition, new Suspicion(host.nanos(), host.nanos() + PROBE_NANOS, false));
-    }
+  private Suspicion after(Reply reply) {
+    return reply instanceof Reply.Read
+        ? Suspicion.NONE
+        : new Suspicion(host.nanos(), host.nanos() + PROBE_NANOS, false);
   }
 
   /// Returns a read of each index partition in which the writes add or remove an entry.

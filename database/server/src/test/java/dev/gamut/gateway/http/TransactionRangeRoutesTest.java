@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -80,7 +81,7 @@ final class TransactionRangeRoutesTest {
     ok("post", "/v1/tables/empty/indexes", "{'name':'by-n','fields':['n']}");
     ok("post", "/v1/tables/empty/indexes", "{'name':'u','fields':['u'],'unique':true}");
     while (!ok("get", "/v1/tables/empty/indexes/u", "").toString().contains("\"ready\"")) {
-      Thread.sleep(100);
+      LockSupport.parkNanos(5_000_000);
     }
     String other = table();
     List<String> reads =
@@ -112,7 +113,7 @@ final class TransactionRangeRoutesTest {
     }
     String range = "{'table':'" + table + "','from':'x','to':'y','delete':true}";
     while (commit(List.of(range)).statusCode() != 400) {
-      Thread.sleep(100);
+      LockSupport.parkNanos(5_000_000);
     }
     String id = ok("post", "/v1/clients", "").get("client").stringValue() + ".1";
     var headers =
