@@ -300,8 +300,7 @@ public final class RequestRules {
     String reads = shape.kind() == Kind.QUERY ? "index queries" : "scans";
     if (shape.quorum() > 1) {
       return Rejection.of(
-          reads + " with a quorum",
-          "a query on a leaderless table reads one replica: omit the quorum");
+          reads + " with a quorum", "a query of this table reads one replica: omit the quorum");
     }
     for (Level.Kind level : shape.levels()) {
       if (!isServedByOneReplica(level)) {
@@ -309,8 +308,8 @@ public final class RequestRules {
             reads + " at level " + Text.label(level),
             Result.Refused.of(
                 Result.Reason.LEVEL_NOT_OFFERED,
-                "a query on a leaderless table reads one replica, so it supports only"
-                    + " [eventual, session]; a scan also supports [bounded, regular, atomic],"
+                "a query of this table reads one replica, so it supports only [eventual, session];"
+                    + " a scan of a leaderless table also supports [bounded, regular, atomic],"
                     + " unless the quorums are sloppy"
                     + transactionHint(level)));
       }

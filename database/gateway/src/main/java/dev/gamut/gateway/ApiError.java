@@ -236,8 +236,8 @@ public record ApiError(
       case EXPIRED -> "its client id has expired";
       case FORGOTTEN ->
           "the client had already marked the write as finished, or its table was renamed, restored"
-              + " or migrated since the first attempt, or its number is too old to be tracked (use"
-              + " increasing numbers, or a new client id)";
+              + " or migrated since the first attempt, or a replica restarted during it, or its"
+              + " number is too old to be tracked (use increasing numbers, or a new client id)";
       case TOO_MANY_UNFINISHED -> "its client has too many unfinished writes";
       case TIMED_OUT -> "the request timed out";
       case DISCONNECTED -> "the connection to the node that was executing it was lost";

@@ -4,6 +4,7 @@ import dev.gamut.admin.TableText;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.RangePart;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SelectiveRead;
@@ -62,7 +63,10 @@ final class QuorumErrorDetails {
   private static @Nullable String needOfWrite(Call.ItemWrite write, @Nullable Table table) {
     return switch (write) {
       case Call.SingleWrite one -> write(table, one.condition());
-      case Call.Transact _ -> write(table, new Condition.Always());
+      case Call.Transact transact ->
+          table != null && transact.parts().stream().noneMatch(RangePart::modifies)
+              ? words("consistent read", table.spec(), copies(table.spec()))
+              : write(table, new Condition.Always());
       // Each entry has its own condition, and so its own quorum.
       case Call.PutMany _ -> null;
     };

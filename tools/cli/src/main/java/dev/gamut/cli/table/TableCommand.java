@@ -92,8 +92,7 @@ public final class TableCommand implements Runnable {
         "Hash partitioning spreads keys evenly. Range partitioning stores keys in order, so a"
             + " range scan reads only the relevant partitions. Without --split-at, a range table"
             + " starts unsplit: the first import samples its input and splits the"
-            + " table evenly. If any other write, transaction or consistent read comes first, the"
-            + " table gets a single partition."
+            + " table evenly. If any other write comes first, the table gets a single partition."
       },
       footer = {
         "",
