@@ -45,6 +45,8 @@ build_module() { # ARTIFACT PACKAGE MAVEN_ARGUMENT…
   artifact=$1
   tests="dev/gamut/$2/**"
   shift 2
+  # The callers find the JAR by a pattern, which would also match those of other versions.
+  rm -f "$home"/*/*/target/fast/"$artifact"-*.jar
   maven -Pfast,ecosystem,'!format' -T 2 -pl ":$artifact" -am -Dtest="$tests" package "$@"
 }
 
