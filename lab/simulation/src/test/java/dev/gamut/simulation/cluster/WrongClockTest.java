@@ -1,11 +1,13 @@
 package dev.gamut.simulation.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
+import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -15,6 +17,7 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
+import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Quorums;
@@ -31,6 +34,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// One clock of three is wrong by hours, from the start or from some moment on. Everybody can write
@@ -126,6 +130,37 @@ final class WrongClockTest {
     ThreeSites.write(client, MigratingCluster.put("t", "k", "new", new Condition.Always()));
     sites.heal(cut);
     assertEquals("new", sites.read("t", "k"));
+  }
+
+  @Tag("slow")
+  @Test
+  void aNodeThatRestartsInIsolationWithAFastClockDoesNotExpireClientIds() {
+    ThreeSites sites = new ThreeSites();
+    sites.setRoundTrip(SECOND / 1_000);
+    sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(TWO));
+    HybridTime expires = OperationId.expiry(sites.world.wallMillis(), HOUR_MILLIS);
+    Call put = MigratingCluster.put("t", "k", "v", new Condition.Always());
+    // A partition evicts expired clients only if it has more than 16,384.
+    for (int client = 1; client <= 16_400; client++) {
+      sites.client.submit(
+          new Call.Named(put, new OperationId(client, 1, 1, expires), AttemptAge.first(0)),
+          _ -> {});
+      sites.world.runFor(SECOND / 10_000);
+    }
+    sites.world.runFor(5 * SECOND);
+
+    NodeId node = new NodeId(1);
+    NetworkPartition cut = sites.isolate(node);
+    sites.machine(node).setClock(2 * HOUR_MILLIS);
+    sites.restart(node);
+    sites.world.runFor(10 * SECOND);
+    sites.machine(node).setClock(0);
+    sites.heal(cut);
+    sites.world.runFor(10 * SECOND);
+
+    OperationId next = new OperationId(1, 2, 1, expires);
+    Reply reply = sites.call(new Call.Named(put, next, AttemptAge.UNKNOWN));
+    assertInstanceOf(Outcome.Applied.class, ((Reply.Written) reply).outcome());
   }
 
   @Test

@@ -104,7 +104,10 @@ final class WriteNumberExchange {
   }
 
   void runMaintenance() {
-    sequences.evictExpired(host.wallMillis());
+    // An eviction by a fast clock would invalidate client IDs on all replicas, even future ones.
+    if (host.isClockVerified()) {
+      sequences.evictExpired(host.wallMillis());
+    }
     peers.keySet().forEach(this::sendIfDue);
   }
 
