@@ -126,7 +126,7 @@ final class HttpDriver implements Driver {
             ? feed(http, table, from)
             : stream(http, table, from);
       }
-      case LOST_VALUES -> lostValues(http, table + "/" + read.argument());
+      case LOST_VALUES -> lostValues(http, table, read.argument());
       default -> ContractResult.UNSUPPORTED;
     };
   }
@@ -176,7 +176,7 @@ final class HttpDriver implements Driver {
               "GET",
               path + query("equal", equal, "level", level, "limit", limit, "token", token),
               "");
-      page.path("items").forEach(row -> items.add(DriverItemConverter.row(row)));
+      page.required("items").forEach(row -> items.add(DriverItemConverter.row(row)));
       token = text(page, "token");
     } while (!token.isEmpty());
     return ContractResult.ok(items, "");
@@ -194,10 +194,10 @@ final class HttpDriver implements Driver {
                   + query("from", position, "waitMillis", "0", "allowOmittedBefore", "true"),
               "");
       position = text(page, "position");
-      if (page.path("changes").isEmpty()) {
+      if (page.required("changes").isEmpty()) {
         return ContractResult.ok(items, position);
       }
-      page.path("changes")
+      page.required("changes")
           .forEach(
               change ->
                   items.add(DriverItemConverter.read(text(change, "key"), change.path("after"))));
@@ -234,15 +234,15 @@ final class HttpDriver implements Driver {
     }
   }
 
-  private static ContractResult lostValues(HttpExchange http, String path) {
-    JsonNode list = http.json("GET", path + "?limit=1000", "");
+  private static ContractResult lostValues(HttpExchange http, String table, String ledger) {
+    JsonNode list = http.json("GET", table + "/" + ledger + "?limit=1000", "");
     if (list.path("hasMore").asBoolean(false)
         || Stream.of("missing", "dropped", "mayBeLost")
             .anyMatch(gap -> !list.path(gap).isEmpty())) {
       return ContractResult.of(ContractStatus.UNAVAILABLE, "the list is incomplete");
     }
-    return ContractResult.ok(
-        list.path("values").valueStream().map(DriverItemConverter::lost).toList(), "");
+    JsonNode entries = list.required(ledger.equals(Request.LOSSES) ? "writes" : "values");
+    return ContractResult.ok(entries.valueStream().map(DriverItemConverter::lost).toList(), "");
   }
 
   private static String ledger(HttpExchange http, String table) {
