@@ -92,8 +92,12 @@ public record RestoreCalls(ClusterClient client, BackupPlatform platform) {
         inFlight.add(client.submit(calls.get(replies.size() + inFlight.size())));
       }
       Reply reply = retried(calls.get(replies.size()), inFlight.remove().join());
-      if (reply instanceof Reply.Failed || isTransient(reply)) {
+      if (reply instanceof Reply.Failed) {
         throw BackupException.of(reply);
+      }
+      if (isTransient(reply)) {
+        // Whatever the outcome of this write is, the restore is unfinished.
+        throw BackupException.unavailable("a partition did not acknowledge a write in time", "");
       }
       replies.add(reply);
     }
