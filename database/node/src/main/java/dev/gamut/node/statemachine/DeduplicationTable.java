@@ -474,6 +474,10 @@ public final class DeduplicationTable {
     }
   }
 
+  long logMillis() {
+    return logMillis;
+  }
+
   long grantedMillis() {
     return grantedMillis;
   }

@@ -122,6 +122,11 @@ public final class MigrationSteps {
         && outcomes.stored(id) == null;
   }
 
+  /// Returns whether the log's time has reached the expiration of an operation's client ID.
+  public boolean hasExpired(OperationId id) {
+    return id.expires().millis() <= outcomes.logMillis();
+  }
+
   /// Returns whether all keys are locked for a cutover.
   public boolean isLocked() {
     return marks.lockedFor() != 0;

@@ -43,6 +43,7 @@ final class ExpiredIdRetriesTest {
   private final ThreeSites cluster = new ThreeSites();
   private final Reply.Granted client = grant();
   private final long startNanos = cluster.world.nowNanos();
+  private Reply.Granted laterClient;
 
   @ParameterizedTest
   @CsvSource({"true, 1", "false, 1", "false, 2"})
@@ -54,6 +55,31 @@ final class ExpiredIdRetriesTest {
 
     assertRetriesAreUnknown(WRITES, hasAge);
     assertInstanceOf(Outcome.Unknown.class, send(PUT, client, 1, AttemptAge.first(0)));
+  }
+
+  /// A leaderless table extends the expiry of its writers' IDs, which hides when they were granted.
+  @ParameterizedTest
+  @CsvSource({"consensus, true", "consensus, false", "single-leader, true", "local, true"})
+  void anOrderedTableDoesNotRepeatAWriteAfterSeveralMigrations(String strategy, boolean hasAge) {
+    Call.Put other = MigratingCluster.put("a", "t", "1", ALWAYS);
+    List<Call> writes = List.of(PUT, new Call.Transact(List.of(Call.Part.of(other)), TERMS));
+    writeAndExpire(ORDERED, writes);
+    cluster.convert(LEADERLESS.withPartitions(1));
+    send(PUT, laterClient, 2, AttemptAge.first(0));
+    cluster.convert(ORDERED.withPartitions(1));
+    // This discards the second ID, which is the only other one that has expired the first.
+    cluster.world.runFor(61 * SECOND);
+    send(PUT, laterClient, 3, AttemptAge.first(0));
+    TableSpec target =
+        switch (strategy) {
+          case "consensus" -> ORDERED;
+          case "single-leader" -> TableSpec.singleLeader("a").withReplicas(3);
+          default -> TableSpec.local("a");
+        };
+    cluster.convert(target.withPartitions(2));
+
+    assertRetriesAreUnknown(writes, hasAge);
+    assertInstanceOf(Outcome.Applied.class, send(PUT, grant(), 1, AttemptAge.first(0)));
   }
 
   @Test
@@ -121,7 +147,8 @@ final class ExpiredIdRetriesTest {
     // A later ID expires the first, whose outcomes are discarded in the next minute.
     for (int seconds : List.of(15, 61)) {
       cluster.world.runFor(seconds * SECOND);
-      send(writes.getFirst(), grant(), 1, AttemptAge.first(0));
+      laterClient = grant();
+      send(writes.getFirst(), laterClient, 1, AttemptAge.first(0));
     }
   }
 

@@ -54,14 +54,19 @@ public final class ReplicaErrorResponses {
     }
     OperationId id = write.request().envelope().operation();
     MigrationSteps migration = machine.migrationSteps();
+    Operation operation = write.request().operation();
     if (migration != null
-        && write.request().operation() instanceof Operation.Write
-        && WriteName.of(id).isOfCaller()
-        && (isUndated(write) || write.request().envelope().attempts().ageNanos() > 0)) {
-      if (migration.mayBeEvicted(id)) {
+        && (operation instanceof Operation.Write || operation instanceof Operation.OfTransaction)
+        && WriteName.of(id).isOfCaller()) {
+      // Clients do not tell an ordered table the age of a retry, so any expired ID may be one.
+      boolean mayBeRetry =
+          migration.hasExpired(id)
+              || isUndated(write)
+              || write.request().envelope().attempts().ageNanos() > 0;
+      if (mayBeRetry && migration.mayBeEvicted(id)) {
         return new Result.Written(new Outcome.Unknown(Outcome.Cause.EXPIRED));
       }
-      if (inheritedCount > 0 && !migration.isComplete() && isUndated(write)) {
+      if (inheritedCount > 0 && !migration.isComplete()) {
         return APPLYING_INHERITED;
       }
     }
