@@ -21,7 +21,15 @@ public final class OperationIdDots {
   /// Shows that a context omits some replaced puts. No client has the ID 0.
   static final Dot OMITTED = new Dot(FIRST_ORIGIN, 1);
 
+  /// The dots that identify the key from which a context was read. They are never stored.
+  public static final Frontier KEY_HASHES = Frontier.ofRange(FIRST_ORIGIN, 2, 2 + 0xFFFF_FFFFL);
+
   private OperationIdDots() {}
+
+  /// Returns the dot among [#KEY_HASHES] for the hash of a key.
+  public static Frontier ofKeyHash(int hash) {
+    return Frontier.of(new Dot(FIRST_ORIGIN, 2 + Integer.toUnsignedLong(hash)));
+  }
 
   /// Returns whether an origin represents a client.
   public static boolean isReserved(long origin) {

@@ -1,10 +1,14 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.Crc32c;
 import dev.gamut.base.Frontier;
+import dev.gamut.base.MalformedException;
 import dev.gamut.model.Context;
-import dev.gamut.model.Item;
+import dev.gamut.model.Key;
 import dev.gamut.model.NameGeneration;
+import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.internal.OperationIdDots;
@@ -42,19 +46,34 @@ final class CausalContexts {
     return true;
   }
 
-  /// Adds the operation IDs of an item's writes ([OperationIdDots]) to the causal context that a
-  /// read returns. A write with that context then also replaces retries of those writes, which get
-  /// other dots if they run across a network partition.
-  ///
-  /// Every context gets the IDs, because a network partition may not have been detected yet. They
-  /// are omitted while the cluster may have nodes of release 0.5.0, which reject them.
-  static Item withNames(
-      Item shown, Item stored, Frontier common, MergeRules rules, ReplicaHost host) {
+  /// Returns whether a client's causal context was read from another key. It then covers the
+  /// partition's earlier writes, including values of this key that the client never read.
+  static boolean isOfOtherKey(Context context, PartitionBy order, Bytes encodedKey) {
+    Frontier keys = context.seen().meet(OperationIdDots.KEY_HASHES);
+    return !keys.isEmpty() && !keys.equals(keyHash(order, encodedKey));
+  }
+
+  /// Removes the hash of the key from a client's causal context, so that it is not stored.
+  static Context withoutKeyHash(Context context) {
+    return new Context(context.seen().minus(OperationIdDots.KEY_HASHES), context.time());
+  }
+
+  /// Returns whether contexts may have reserved dots ([OperationIdDots]). Nodes of release 0.5.0
+  /// reject them.
+  static boolean hasReservedDots(MergeRules rules, ReplicaHost host) {
     return rules.keepsSiblings()
-            && !rules.counts()
-            && host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
-        ? shown.fill(OperationIdDots.of(stored, common))
-        : shown;
+        && !rules.counts()
+        && host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
+  }
+
+  /// Returns the dot that identifies a key. It is hashed in a form that no migration changes.
+  static Frontier keyHash(PartitionBy order, Bytes encodedKey) {
+    try {
+      Key key = Key.fromEncodedKey(order, encodedKey);
+      return OperationIdDots.ofKeyHash(Crc32c.of(key.encodedKey(PartitionBy.RANGE)));
+    } catch (MalformedException e) {
+      return Frontier.EMPTY;
+    }
   }
 
   static boolean hasUnreachableNode(PartitionDescriptor partition, ReplicaHost host) {

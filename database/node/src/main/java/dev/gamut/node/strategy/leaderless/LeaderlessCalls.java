@@ -131,7 +131,8 @@ final class LeaderlessCalls {
             implicit,
             () -> machine.rules().known(machine.seen()),
             () -> closed,
-            machine.rules()));
+            machine.rules(),
+            table.partitionBy()));
   }
 
   /// Switches to the partition's replicas and quorums of a new epoch.
@@ -372,15 +373,16 @@ final class LeaderlessCalls {
               throw new IllegalStateException("decided by Paxos: " + call);
         };
     if (context != null
-        && !CausalContexts.belongsTo(
-            context, call.request().envelope().epoch(), table, descriptor)) {
+        && (CausalContexts.isOfOtherKey(context, table.partitionBy(), draft.encodedKey())
+            || !CausalContexts.belongsTo(
+                context, call.request().envelope().epoch(), table, descriptor))) {
       call.refuse(
           Result.Reason.BAD_REQUEST,
           "the context belongs to another key or table: pass the context that a read of"
               + " this key returned");
       return null;
     }
-    return put(call, draft, context);
+    return put(call, draft, context == null ? null : CausalContexts.withoutKeyHash(context));
   }
 
   private LeaderlessEvent put(NodeCall call, Draft draft, @Nullable Context context) {
@@ -467,7 +469,10 @@ final class LeaderlessCalls {
       return;
     }
     reportRead(read.item(), done.copies());
-    Item shown = scans.withNames(machine.rules().shown(read.item().at(expiry.now())), read.item());
+    Bytes encodedKey = ((Operation.Get) call.request().operation()).encodedKey();
+    Item shown =
+        scans.withReservedDots(
+            encodedKey, machine.rules().shown(read.item().at(expiry.now())), read.item());
     call.answer(
         shown.siblings().isEmpty() ? new Result.Missing() : new Result.Found(shown),
         receipts.ofRead(call, done.level(), read.asked(), read.answered(), read.item()));

@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
@@ -8,8 +9,10 @@ import dev.gamut.base.NodeId;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
 import dev.gamut.model.Level;
+import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SessionMark;
+import dev.gamut.model.internal.OperationIdDots;
 import dev.gamut.node.statemachine.LocalIndexes;
 import dev.gamut.node.strategy.replica.AppliedStateReader;
 import dev.gamut.node.strategy.replica.ItemExpiry;
@@ -54,7 +57,8 @@ final class LeaderlessScans {
       Supplier<Frontier> implicit,
       Supplier<Frontier> known,
       BooleanSupplier isClosed,
-      MergeRules rules) {}
+      MergeRules rules,
+      PartitionBy order) {}
 
   LeaderlessScans(
       ReplicaHost host, PartitionDescriptor descriptor, LocalIndexes indexes, State state) {
@@ -73,12 +77,20 @@ final class LeaderlessScans {
 
   /// Converts a stored item to the form that clients receive: without tombstones, markers and the
   /// values that the conflict policy hides, and with the operation IDs that its context needs.
-  Item shown(Item stored) {
-    return withNames(state.rules().shown(stored), stored);
+  Item shown(Bytes encodedKey, Item stored) {
+    return withReservedDots(encodedKey, state.rules().shown(stored), stored);
   }
 
-  Item withNames(Item shown, Item stored) {
-    return CausalContexts.withNames(shown, stored, state.common().get(), state.rules(), host);
+  /// Adds a hash of the key, and the operation IDs of the item's writes, to the causal context that
+  /// a read returns. A write with that context then also replaces retries of those writes, which
+  /// get other dots if they run across a network partition. Every context gets the IDs, because a
+  /// network partition may not have been detected yet.
+  Item withReservedDots(Bytes encodedKey, Item shown, Item stored) {
+    if (!CausalContexts.hasReservedDots(state.rules(), host)) {
+      return shown;
+    }
+    Frontier names = OperationIdDots.of(stored, state.common().get());
+    return shown.fill(names.join(CausalContexts.keyHash(state.order(), encodedKey)));
   }
 
   /// Converts a stored item to the form that a migration reads. Unlike a client's read, this

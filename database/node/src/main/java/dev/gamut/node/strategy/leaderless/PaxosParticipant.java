@@ -467,7 +467,11 @@ final class PaxosParticipant implements PaxosHost {
       NodeCall call, Result result, List<NodeId> answered, PaxosOperation operation) {
     Result named =
         result instanceof Result.Found(Item item)
-            ? new Result.Found(replica.calls().scans().withNames(item, operation.view))
+            ? new Result.Found(
+                replica
+                    .calls()
+                    .scans()
+                    .withReservedDots(operation.encodedKey, item, operation.view))
             : result;
     call.answer(named, replica.calls().receipts().ofDecision(call, result, answered, operation));
   }

@@ -25,6 +25,7 @@ import dev.gamut.wire.Selection;
 import dev.gamut.wire.TrackedChanges;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -61,15 +62,15 @@ public final class AppliedStateReader {
   /// @param position returns the last applied log index; 0 if there is no log
   /// @param present returns a test of whether the state at the time of the call has since been
   ///   discarded ([Guarantee#isDiscarded])
-  /// @param shown converts a stored item to the form that clients see
+  /// @param shown converts an encoded key and its stored item to the form that clients see
   /// @param copied converts a stored item to the form that a migration reads
   public record Applied(
       LongSupplier position,
       Supplier<BooleanSupplier> present,
-      UnaryOperator<Item> shown,
+      BiFunction<Bytes, Item, Item> shown,
       UnaryOperator<Item> copied) {
     public Applied(LongSupplier position, Supplier<BooleanSupplier> present) {
-      this(position, present, Item::shown, Item::shown);
+      this(position, present, (_, item) -> item.shown(), Item::shown);
     }
   }
 
@@ -417,7 +418,7 @@ public final class AppliedStateReader {
         return;
       }
       Item storedItem = ItemWriter.decode(entry.value());
-      Item shown = applied.shown().apply(storedItem.fill(guarantee.known()).at(now));
+      Item shown = applied.shown().apply(encodedKey, storedItem.fill(guarantee.known()).at(now));
       if (shown.siblings().isEmpty()) {
         expired = IndexReader.later(expired, new Result.EncodedItem(encodedKey, storedItem));
         continue;

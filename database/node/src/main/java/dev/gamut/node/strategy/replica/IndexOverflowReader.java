@@ -18,8 +18,8 @@ import dev.gamut.wire.Selection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Adds to a page of index query results the matching documents that the index scan cannot find,
@@ -32,7 +32,7 @@ final class IndexOverflowReader {
   private final PartitionDescriptor partition;
   private final IndexAndExpiryEntries index;
   private final Operation.Query query;
-  private final UnaryOperator<Item> visible;
+  private final BiFunction<Bytes, Item, Item> visible;
   private final Bytes marker;
   private final TreeMap<Bytes, Result.Match> matches;
   private @Nullable Bytes next;
@@ -46,7 +46,7 @@ final class IndexOverflowReader {
       PartitionDescriptor partition,
       IndexAndExpiryEntries index,
       Operation.Query query,
-      UnaryOperator<Item> visible) {
+      BiFunction<Bytes, Item, Item> visible) {
     this.store = store;
     this.partition = partition;
     this.index = index;
@@ -110,7 +110,7 @@ final class IndexOverflowReader {
   private void evaluate(Store.Entry stored) {
     Bytes encodedKey = StoreKeys.encodedKeyOf(stored.key());
     Item storedItem = ItemWriter.decode(stored.value());
-    Item item = visible.apply(storedItem);
+    Item item = visible.apply(encodedKey, storedItem);
     IndexRange range = new IndexRange(index.spec().name(), 0, query.from(), query.to());
     Bytes entry = IndexOverflow.firstOmitted(index.spec(), item, range);
     Item selected = entry == null ? null : query.selection().apply(item);

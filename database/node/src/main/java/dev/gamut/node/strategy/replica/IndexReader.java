@@ -20,8 +20,8 @@ import dev.gamut.wire.Selection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Queries a partition's local index. It scans a range of index entries and reads the item of each.
@@ -49,15 +49,15 @@ final class IndexReader {
   private final PartitionDescriptor partition;
   private final LocalIndexes indexes;
   private final ItemExpiry expiry;
-  private final UnaryOperator<Item> shown;
+  private final BiFunction<Bytes, Item, Item> shown;
 
-  /// @param shown converts a stored item to the form that clients see
+  /// @param shown converts an encoded key and its stored item to the form that clients see
   IndexReader(
       Store store,
       PartitionDescriptor partition,
       LocalIndexes indexes,
       ItemExpiry expiry,
-      UnaryOperator<Item> shown) {
+      BiFunction<Bytes, Item, Item> shown) {
     this.shown = shown;
     this.store = store;
     this.partition = partition;
@@ -91,7 +91,8 @@ final class IndexReader {
     Consumer<Found> complete =
         found -> {
           if (index.mayHaveMarkers() && !query.from().isEmpty()) {
-            UnaryOperator<Item> visible = stored -> shown.apply(stored.at(expiry.now()));
+            BiFunction<Bytes, Item, Item> visible =
+                (key, stored) -> shown.apply(key, stored.at(expiry.now()));
             new IndexOverflowReader(store, partition, index, query, visible)
                 .addTo(found, caller, callback);
           } else {
@@ -260,7 +261,7 @@ final class IndexReader {
     }
 
     private void addIfMatching(Bytes entry, Bytes encodedKey, Item stored) {
-      Item item = shown.apply(stored.at(expiry.now()));
+      Item item = shown.apply(encodedKey, stored.at(expiry.now()));
       if (item.siblings().isEmpty()) {
         expired = later(expired, new Result.EncodedItem(encodedKey, stored));
         return;

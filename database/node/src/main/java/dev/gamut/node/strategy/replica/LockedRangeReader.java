@@ -73,7 +73,7 @@ public final class LockedRangeReader {
     this.descriptor = descriptor;
     this.appliers = appliers;
     this.expiry = ItemExpiry.atLogTime(host, () -> appliers.get().position().time());
-    this.indexes = new IndexReader(store, descriptor, indexes, expiry, Item::shown);
+    this.indexes = new IndexReader(store, descriptor, indexes, expiry, (_, item) -> item.shown());
   }
 
   /// Reads the ranges, and calls one of the callbacks.

@@ -265,7 +265,7 @@ final class ColdReadsTest {
     disk.roundsUntil(() -> !indexes.hasWork());
     disk.cool();
     List<IndexReader.Found> pages = new ArrayList<>();
-    new IndexReader(store, PARTITION, indexes, ItemExpiry.byClock(host), item -> item)
+    new IndexReader(store, PARTITION, indexes, ItemExpiry.byClock(host), (_, item) -> item)
         .read(
             new Operation.Query(INDEX.id(), Bytes.EMPTY, null, Bytes.EMPTY, 1_000, 1 << 20),
             Store.Caller.PATIENT,
