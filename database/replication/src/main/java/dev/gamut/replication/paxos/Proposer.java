@@ -56,6 +56,9 @@ public final class Proposer {
   /// interruption: to prepare, to finish a proposal that is in doubt, and to decide its own.
   private static final int BACKOFF_ROUND_TRIPS = 4;
 
+  /// A longer prepare phase includes an outage or a pause, which must not prolong the backoff.
+  private static final long ROUND_TRIP_NANOS_MAX = 2_000_000_000L;
+
   private static final RarePath PREPARE_AGAIN = new RarePath("paxos.prepare-again");
   private static final RarePath PREEMPTED = new RarePath("paxos.preempted");
 
@@ -229,7 +232,7 @@ public final class Proposer {
     if (!acceptors.isQuorum(key.promises.keySet())) {
       return;
     }
-    key.roundTripNanos = now.monotonicNanos() - key.preparedAtNanos;
+    measureRoundTrip(key);
     PaxosMessage.Promise doubtful = key.proposalInDoubt();
     if (doubtful == null) {
       effects.add(key.choose(key.views()));
@@ -239,6 +242,10 @@ public final class Proposer {
       key.proposal = doubtful.state().proposal();
       accept(key);
     }
+  }
+
+  private void measureRoundTrip(PaxosKeyRound key) {
+    key.roundTripNanos = Math.min(now.monotonicNanos() - key.preparedAtNanos, ROUND_TRIP_NANOS_MAX);
   }
 
   private void propose(long operation, PaxosKeyRound.Aim aim, Bytes proposal) {
@@ -381,7 +388,7 @@ public final class Proposer {
     }
     if (promised.compareTo(key.ballot) > 0) {
       if (key.phase == PaxosKeyRound.Phase.PREPARE && !from.equals(self)) {
-        key.roundTripNanos = now.monotonicNanos() - key.preparedAtNanos;
+        measureRoundTrip(key);
       }
       backOff(key);
     } else if (key.isStuck(from, self, acceptors)) {

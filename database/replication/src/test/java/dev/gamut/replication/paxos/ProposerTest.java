@@ -226,6 +226,12 @@ final class ProposerTest {
     assertTrue(longestBackoffNanos(MILLI) <= PaxosConfig.defaults().backoffNanosMax());
   }
 
+  @Test
+  void anOutageDuringThePreparePhaseDoesNotProlongTheBackoff() {
+    long longestNanos = longestBackoffNanos(60_000 * MILLI);
+    assertTrue(longestNanos <= 8_000 * MILLI, longestNanos + " ns");
+  }
+
   /// Preempts the proposer after each of many prepare phases, and returns its longest backoff.
   private long longestBackoffNanos(long roundTripNanos) {
     List<PaxosEffect> effects = step(new PaxosEvent.Begin(1, KEY));
