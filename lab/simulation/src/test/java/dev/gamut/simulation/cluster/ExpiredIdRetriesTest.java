@@ -43,7 +43,7 @@ final class ExpiredIdRetriesTest {
   private final ThreeSites cluster = new ThreeSites();
   private final Reply.Granted client = grant();
   private final long startNanos = cluster.world.nowNanos();
-  private Reply.Granted laterClient;
+  private Reply.Granted laterClient = client;
 
   @ParameterizedTest
   @CsvSource({"true, 1", "false, 1", "false, 2"})
