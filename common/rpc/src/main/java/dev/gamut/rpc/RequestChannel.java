@@ -224,9 +224,12 @@ public final class RequestChannel {
   }
 
   /// Returns whether a probe is due: no connection is open or being dialed, and the backoff has
-  /// ended. An unresponsive connection is closed first.
+  /// ended. An unresponsive connection is closed at the end of this loop iteration. Closing it at
+  /// once could end the operation that the caller is routing.
   public boolean isProbeDue(long nowNanos) {
-    suspect(nowNanos);
+    if (link != null) {
+      channels.markDirty(this);
+    }
     return link == null && nowNanos >= health.usableAtNanos();
   }
 

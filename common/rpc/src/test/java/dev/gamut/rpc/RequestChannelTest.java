@@ -366,6 +366,16 @@ final class RequestChannelTest {
   }
 
   @Test
+  void askingForAProbeDoesNotEndRequestsDuringTheCall() {
+    Ask asked = ask(CARTS, 1).getFirst();
+    loop.pass(3_260 * MILLI);
+    assertFalse(channel.isProbeDue(loop.monotonicNanos()));
+    assertEquals("", asked.end);
+    loop.pass(MILLI);
+    assertEquals("lost", asked.end);
+  }
+
+  @Test
   void aProbeGetsTimeHoweverLateTheSilenceIsNoticed() {
     for (long millis : new long[] {1_100, 2_900, 9_000}) {
       Ask write = probeAfter(millis);
