@@ -11,7 +11,6 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.SelectiveRead;
-import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
@@ -155,10 +154,10 @@ public record RangeDelete(String table, ScanRange range, @Nullable Filter filter
         return scan(all);
       }
       long firstNanos = Math.clamp(terms.timeoutNanos() / 2, 1, FULL_SCAN_NANOS);
-      SessionView session = terms.session();
-      Level level = session != null && session.isSession() ? Level.session() : Level.eventual();
       long restNanos = Math.max(1, terms.timeoutNanos() - firstNanos);
-      ReadTerms partial = new ReadTerms(level, false, quorums.read(), restNanos, session);
+      // A gateway adds its caller's session later. Without a session, this level waits for nothing.
+      ReadTerms partial =
+          new ReadTerms(Level.session(), false, quorums.read(), restNanos, terms.session());
       return scan(all.with(all.level(), firstNanos))
           .thenCompose(
               reply ->

@@ -91,6 +91,31 @@ final class RangeDeleteViewTest {
     assertEquals(new Progress(1, null, null), page(send(local), null, TERMS));
   }
 
+  /// A gateway adds the session to each call, so the terms of the range delete lack it.
+  @Test
+  void aSessionOfAGatewayDeletesItsOwnWriteOrFails() {
+    Quorums quorums = new Quorums(1, 2, false, ConflictPolicy.SIBLINGS);
+    sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(quorums));
+    SimulatedApplicationClient local =
+        sites.warmClientsOf(List.of(FIRST), new Call.Delete("t", KEY, ALWAYS, TERMS)).getFirst();
+    NetworkPartition cut = sites.isolate(FIRST, local);
+    SessionMarks session = new SessionMarks(SessionToken.EMPTY);
+    ThreeSites.write(
+        sites.client, new Call.Put("t", KEY, Value.text("v"), ALWAYS, TERMS.in(session)));
+    var gateway =
+        send(local)
+            .compose(
+                (Call call) ->
+                    call instanceof Call.Scan scan
+                        ? new Call.Scan("t", scan.range(), scan.page(), scan.terms().in(session))
+                        : call);
+
+    assertNotNull(page(gateway, null, TERMS).error());
+    sites.heal(cut);
+    sites.world.runFor(15 * SECOND);
+    assertEquals(new Progress(1, null, null), page(gateway, null, TERMS));
+  }
+
   private static SessionMarks overflowed(SessionToken token) {
     var marks = new LinkedHashMap<>(token.marks());
     marks.keySet().retainAll(List.of(PartitionId.CATALOG));
