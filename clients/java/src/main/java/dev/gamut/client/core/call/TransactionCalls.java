@@ -192,7 +192,7 @@ final class TransactionCalls {
       dispatcher.steps().run(context.done(), () -> restart.accept(context));
     } else if (reply instanceof Reply.Failed(Failure failure)
         && failure.reason() == Failure.Reason.UNAVAILABLE) {
-      new Pause(context, reply).schedule(startNanos);
+      new Pause(context, reply).schedule(startNanos, Pause.READ_ROUND_TRIPS);
     } else {
       context.reply(reply);
     }
@@ -343,7 +343,7 @@ final class TransactionCalls {
     } else if (isDropped || OperationDispatcher.TABLE_DROPPED.equals(reply)) {
       dispatcher.steps().run(context.done(), () -> restart.accept(context));
     } else if (isTransient && !isNamed && transact.readsNothing()) {
-      new Pause(context, last).schedule(beganNanos);
+      new Pause(context, last).schedule(beganNanos, Pause.WRITE_ROUND_TRIPS);
     } else {
       context.reply(last);
     }
@@ -369,6 +369,11 @@ final class TransactionCalls {
     /// deadline.
     private static final long ATTEMPT_NANOS = 1_000_000_000;
 
+    static final int WRITE_ROUND_TRIPS = 6;
+
+    /// A read that runs out of time has no unknown outcome, and its leaders may be near.
+    static final int READ_ROUND_TRIPS = 0;
+
     private final CallContext context;
     private final Reply reply;
 
@@ -380,12 +385,12 @@ final class TransactionCalls {
     /// Schedules another attempt at the transaction after a random delay. If that attempt would
     /// probably run past the deadline, and so end with an unknown outcome, delivers the last
     /// attempt's reply instead.
-    void schedule(long lastBeganNanos) {
+    void schedule(long lastBeganNanos, int roundTrips) {
       long now = dispatcher.now();
       long taken = now - (context.deadlineNanos() - context.call().timeoutNanos());
       long ceiling = Math.clamp(taken / 4, SHORT_NANOS, NANOS_MAX);
       long until = now + dispatcher.channels().backoff().delayNanos(Integer.MAX_VALUE) % ceiling;
-      long enough = dispatcher.channels().withRoundTrips(ATTEMPT_NANOS, 6);
+      long enough = dispatcher.channels().withRoundTrips(ATTEMPT_NANOS, roundTrips);
       if (until + Math.clamp(now - lastBeganNanos, SHORT_NANOS, enough)
           >= context.deadlineNanos()) {
         context.reply(reply);
