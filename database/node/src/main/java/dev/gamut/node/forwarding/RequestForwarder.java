@@ -322,10 +322,18 @@ public final class RequestForwarder {
   private List<NodeId> candidates(PartitionId partition) {
     List<NodeId> others = new ArrayList<>(replicas(partition));
     others.remove(self());
-    if (!others.stream().allMatch(isUnreachable)) {
+    if (hasReachableReplica(partition)) {
       others.removeIf(isUnreachable);
     }
     return others;
+  }
+
+  /// Includes the other sites of a multi-leader table, to which a rejected client can fail over.
+  private boolean hasReachableReplica(PartitionId partition) {
+    PartitionDescriptor descriptor = partitions.get(partition);
+    return descriptor != null
+        && descriptor.participants().stream()
+            .anyMatch(node -> !node.equals(self()) && !isUnreachable.test(node));
   }
 
   private List<NodeId> replicas(PartitionId partition) {
