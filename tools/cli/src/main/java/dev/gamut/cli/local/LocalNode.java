@@ -5,6 +5,7 @@ import dev.gamut.cli.local.Startup.StartProgress;
 import dev.gamut.gateway.redis.RedisConfig;
 import dev.gamut.server.config.MemberAddress;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -220,6 +221,12 @@ public final class LocalNode {
         return threads.count() <= 1;
       } catch (NoSuchFileException _) {
         return true;
+      } catch (IOException | UncheckedIOException failure) {
+        // Linux reports ESRCH if the process is reaped during the call.
+        if (ProcessHandle.of(id).isEmpty()) {
+          return true;
+        }
+        throw failure;
       }
     }
 

@@ -276,6 +276,20 @@ final class LocalClusterTest {
     assertTrue(n1.process().isEmpty());
   }
 
+  @Test
+  void aProcessCanExitWhileItsStateIsRead() throws Exception {
+    for (int i = 0; i < 500; i++) {
+      Process child = new ProcessBuilder("cat").start();
+      ProcessRecord record = ProcessRecord.of(child.toHandle());
+      assertTrue(record.process().isPresent());
+      child.getOutputStream().close();
+      while (child.isAlive()) {
+        record.process();
+      }
+      assertTrue(record.process().isEmpty());
+    }
+  }
+
   private static void copy(Path from, Path to) throws IOException {
     try (Stream<Path> files = Files.walk(from)) {
       for (Path file : files.toList()) {
