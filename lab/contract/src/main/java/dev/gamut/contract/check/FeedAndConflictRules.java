@@ -1,5 +1,6 @@
 package dev.gamut.contract.check;
 
+import dev.gamut.contract.driver.ContractFault;
 import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.history.ContractEnvironment;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// Checks the contents of change feeds (guarantee 21) and of the conflict log (14 and 17).
 final class FeedAndConflictRules {
   private static final long CONFLICT_LOG_NANOS = Duration.ofHours(24).toNanos();
+
+  /// The time after which a client that connects to all nodes can send a write to a second one.
+  private static final long RESEND_NANOS = Duration.ofMillis(150).toNanos();
 
   private final TableSettingsTimeline timeline;
   private final ContractAccessIndex accesses;
@@ -217,16 +221,13 @@ final class FeedAndConflictRules {
     boolean isPartitioned =
         winner.call.session() == 0
             && winner.guard() == Request.Guard.NONE
-            && Stream.of(put, winner)
-                .allMatch(
-                    each ->
-                        each.attempts.size() == 1
-                            && TableSettingsTimeline.isServedByEntryNode(each.call))
             && timeline.environment.faults().stream()
                 .anyMatch(
                     fault ->
                         fault.fromNanos() < put.start
                             && winner.end < fault.toNanos()
+                            && staysOnItsSide(put, fault)
+                            && staysOnItsSide(winner, fault)
                             && new UninterruptedLinks(List.of(fault))
                                 .separates(
                                     put.call.node(),
@@ -239,6 +240,18 @@ final class FeedAndConflictRules {
                     && other.mayHaveWritten()
                     && other.lastAttempt > put.start
                     && !(other == winner && isPartitioned));
+  }
+
+  /// Returns whether every attempt of a write ran on its entry node's side of a network partition.
+  /// Otherwise the two writes can have met on one side, where the later one replaces the other (2).
+  private static boolean staysOnItsSide(ContractAccess write, ContractFault fault) {
+    boolean mayHaveResent =
+        write.end - write.start >= RESEND_NANOS
+            && Stream.of("java@", "cli@", Request.USER + "@")
+                .anyMatch(write.call.driver()::startsWith);
+    return write.attempts.size() == 1
+        && TableSettingsTimeline.isServedByEntryNode(write.call)
+        && (!mayHaveResent || fault.cuts().contains(ContractFault.CLIENTS));
   }
 
   /// The view of a restore is that of a read at the strategy's default level (12).

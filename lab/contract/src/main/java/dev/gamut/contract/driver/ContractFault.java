@@ -8,6 +8,9 @@ import java.util.List;
 /// @param nodes the nodes that are down, or whose disks were lost
 public record ContractFault(
     Kind kind, long fromNanos, long toNanos, List<String> nodes, List<List<String>> cuts) {
+  /// An element of `cuts` that means that clients reach only the side of their entry node.
+  public static final List<String> CLIENTS = List.of("clients", "other side");
+
   /// What the checker can assume during a fault.
   public enum Kind {
     /// The `nodes` are down and the `cuts` are in effect. Everything else works.

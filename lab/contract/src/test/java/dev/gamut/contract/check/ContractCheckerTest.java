@@ -1,5 +1,6 @@
 package dev.gamut.contract.check;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -172,6 +173,32 @@ final class ContractCheckerTest {
     script.readAll(Path.EXPORT, "", script.item("a"));
     script.list(Request.CONFLICTS, script.item("b"));
     script.assertViolatedBy(Guarantee.LAST_WRITER_WINS, () -> script.list(Request.CONFLICTS));
+  }
+
+  @Test
+  void aValueThatLosesAcrossAPartitionIsLoggedUnlessARetryCanHaveReplacedIt() {
+    assertEquals(1, unloggedLoss("java@n2", 149).violations().size());
+    assertEquals(1, unloggedLoss("http@n2", 300).violations().size());
+    assertEquals(List.of(), unloggedLoss("java@n2", 300).violations());
+  }
+
+  private static ContractReport unloggedLoss(String driver, long millis) {
+    Script script = new Script("strategy=leaderless", "conflict=last-writer-wins", "sloppy=true");
+    script.cutFrom("n2", "n3");
+    script.time++;
+    script.version = "1";
+    script.receipt = new ContractResult.Receipt("eventual", "n1", 2);
+    script.put("a");
+    script.node = "n2";
+    script.receipt = new ContractResult.Receipt("eventual", "n2", 2);
+    script.driver = driver;
+    script.duration = millis;
+    script.version = "2";
+    script.put("b");
+    script.receipt = null;
+    script.readAll(Path.EXPORT, "", script.item("b"));
+    script.list(Request.CONFLICTS);
+    return script.check();
   }
 
   @Test

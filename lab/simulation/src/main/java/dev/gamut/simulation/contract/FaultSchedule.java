@@ -277,7 +277,7 @@ final class FaultSchedule {
       side(right, false).forEach(other -> links.add(List.of(one.name(), other.name())));
     }
     if (cutsClients) {
-      links.add(List.of("clients", "other side"));
+      links.add(ContractFault.CLIENTS);
     }
     track(
         new ContractFault(
