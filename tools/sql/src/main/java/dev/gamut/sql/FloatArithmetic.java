@@ -120,8 +120,13 @@ final class FloatArithmetic {
               .valueStream()
               .anyMatch(name -> floats.contains(SqlIdentifiers.fold(name.asString())));
       default ->
-          !node.path("function_name").asString("").equals("count")
-              && node.valueStream().anyMatch(this::usesFloat);
+          switch (node.path("function_name").asString("")) {
+            case "count" -> false;
+            case "getvariable" ->
+                floats.contains(
+                    SqlIdentifiers.fold(node.at("/children/0/value/value").asString("")));
+            default -> node.valueStream().anyMatch(this::usesFloat);
+          };
     };
   }
 }

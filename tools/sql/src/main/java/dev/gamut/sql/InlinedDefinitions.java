@@ -28,8 +28,13 @@ final class InlinedDefinitions {
   void record(SqlStatement statement) {
     String sql = statement.sql();
     List<Token> tokens = SqlText.tokens(sql);
-    if (tokens.getFirst().is("drop") || tokens.getFirst().is("alter")) {
+    if (tokens.getFirst().is("drop")) {
       tokens.forEach(token -> views.remove(SqlIdentifiers.fold(token.text())));
+    }
+    int rename = SqlStatement.find(tokens, 0, "rename");
+    if (tokens.getFirst().is("alter") && rename + 3 == tokens.size()) {
+      Definition view = views.remove(SqlIdentifiers.fold(tokens.get(rename - 1).text()));
+      views.compute(SqlIdentifiers.fold(tokens.getLast().text()), (_, _) -> view);
     }
     String name = statement.created();
     int as = SqlStatement.find(tokens, 0, "as");
@@ -56,7 +61,7 @@ final class InlinedDefinitions {
 
   /// @param enclosing the definitions that are being inlined, whose names mean something else here
   private String inline(String sql, Set<String> enclosing) {
-    String expanded = expandMacros(sql, enclosing);
+    String expanded = QueryFunctionCalls.inline(expandMacros(sql, enclosing));
     List<Token> tokens = SqlText.tokens(expanded);
     StringBuilder result = new StringBuilder(expanded);
     Map<String, String> tables = new LinkedHashMap<>();

@@ -34,7 +34,8 @@ final class RoundingCheck {
   private final SqlExpressionExtractor evaluated = new SqlExpressionExtractor();
   private final InlinedDefinitions definitions = new InlinedDefinitions();
 
-  /// The columns of each temporary table that derive from [DuckDbTableViews#floatFields].
+  /// For each temporary table or variable, the names that derive from
+  /// [DuckDbTableViews#floatFields].
   private final Map<String, Set<String>> storedFloats = new HashMap<>();
 
   private boolean hasStoredFractions;
@@ -61,6 +62,9 @@ final class RoundingCheck {
     if (loaded.isRounded() || floatArithmetic(inlined, loaded).isFound()) {
       return TOO_MANY_DIGITS;
     }
+    if (!loaded.floatFields().isEmpty() && QueryFunctionCalls.areIn(inlined)) {
+      return UNCHECKED;
+    }
     return hasExactCasts
         ? null
         : checkCasts(Stream.of(inlined, sql, statement.sql()).distinct().toList(), loaded);
@@ -71,15 +75,36 @@ final class RoundingCheck {
     if (statement.isQuery()) {
       return;
     }
-    if (statement.created() != null) {
-      String sql = definitions.inline(evaluated.of(statement));
-      storedFloats.put(statement.created(), floatArithmetic(sql, loaded).names());
-    }
+    recordFloats(statement, loaded);
     evaluated.record(statement);
     definitions.record(statement);
     hasStoredFractions = hasFractions(statement, loaded);
     hasStoredJsonFractions |= loaded.hasJsonFractions();
     hasStoredCasts |= statement.sql().matches("(?is)create.*(view|macro|function).*(::|cast).*");
+  }
+
+  private void recordFloats(SqlStatement statement, DuckDbTableViews loaded) {
+    List<Token> tokens = SqlText.tokens(statement.sql());
+    int rename = SqlStatement.find(tokens, 0, "rename");
+    if (statement.created() != null) {
+      String sql = definitions.inline(evaluated.of(statement));
+      storedFloats.put(statement.created(), floatArithmetic(sql, loaded).names());
+    } else if (tokens.getFirst().is("set") && tokens.get(1).is("variable")) {
+      String name = SqlIdentifiers.fold(tokens.get(2).text());
+      String sql =
+          definitions.inline(evaluated.of(statement) + " as " + SqlIdentifiers.quote(name));
+      storedFloats.put(name, floatArithmetic(sql, loaded).names());
+    } else if (tokens.getFirst().is("alter") && rename < tokens.size()) {
+      String table = SqlIdentifiers.fold(tokens.get(rename - 1).text());
+      String from = SqlIdentifiers.fold(tokens.get(tokens.size() - 3).text());
+      String to = SqlIdentifiers.fold(tokens.getLast().text());
+      Set<String> columns = storedFloats.computeIfAbsent(table, _ -> new HashSet<>());
+      if (rename + 3 == tokens.size()) {
+        storedFloats.put(to, columns);
+      } else if (columns.contains(from)) {
+        columns.add(to);
+      }
+    }
   }
 
   private boolean hasFractions(SqlStatement statement, DuckDbTableViews loaded) {

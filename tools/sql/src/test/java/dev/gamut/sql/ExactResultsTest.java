@@ -125,6 +125,9 @@ final class ExactResultsTest {
         "select a from (pivot t on _key in (select 'a') using TOTAL)",
         "prepare q as select TOTAL from t where _key = $k; execute q(k := 'a')",
         "create temp table u as from t; select TOTAL from u",
+        "set variable x = (from query('select TOTAL from t;')); select getvariable('x')",
+        "create view v as select 0.25::decimal(2, 1) y, TOTAL x from t; drop view if exists w;"
+            + " alter view v rename to w; select x from w",
         "create temp table u as select 0.000 x, 0.0 y; update u set x = (select TOTAL from t),"
             + " y = x::decimal(2, 1) + cast(x as numeric(2, 1)); from u",
         "create temp table u as select unnest([0.125, 0.130]) x;"
@@ -360,6 +363,15 @@ final class ExactResultsTest {
         "1; create temp table u as select abs(f) g from t; select sum(g) from u",
         "1; create temp table u as from t; update u set f = f + 1; from u",
         "sum(columns('f')) from t",
+        "* from query('select sum(f) from t')",
+        "g * 3 from query($$select f g from t$$)",
+        "* from query('select sum(' || 'f) from t')",
+        "1; set variable x = (select max(f) from t); select getvariable('x') * 3",
+        "1; create view v (g) as select f from t; select sum(g) from query_table('v')",
+        "1; create view v (g) as select f from t; alter view v rename to w; select sum(g) from w",
+        "1; create temp table u as select f g from t; alter table u rename to w; select g*3 from w",
+        "1; create temp table u as select f g from t; alter table u rename g to h; select h*3 from"
+            + " u",
         "g + 1 from (select abs(f) g from t)",
         "sum(t.f) over () from t"
       })
