@@ -70,6 +70,13 @@ final class KeyEncodingTest {
   }
 
   @Test
+  void messagesShowTheElementsOfATuple() {
+    Key key = Key.typed("u1", List.of(LocalDate.of(2027, 3, 1), "café"));
+    assertEquals("u1/(2027-03-01, café)", key.toString());
+    assertEquals("0x00010001", Key.typed(Bytes.utf8("\0\1\0\1")).toString());
+  }
+
+  @Test
   void theSharedVectorsAreEncodedInOrderAndDecoded() {
     for (JsonNode list : vectors().get("ordered")) {
       Bytes previous = Bytes.EMPTY;

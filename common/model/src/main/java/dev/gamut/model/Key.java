@@ -215,10 +215,11 @@ public record Key(Bytes partitionKey, Bytes sortKey) {
     out.i64(Long.reverseBytes(value));
   }
 
-  /// Returns a form for display. Long keys are truncated, and keys that are not printable ASCII are
-  /// shown in hexadecimal.
+  /// Returns a form for display. Long keys are truncated, tuples are shown as `(a, b)`, and other
+  /// keys that are not printable text are shown in hexadecimal.
   @Override
   public String toString() {
-    return sortKey.isEmpty() ? partitionKey.toString() : partitionKey + "/" + sortKey;
+    String partition = KeyEncoding.display(partitionKey);
+    return sortKey.isEmpty() ? partition : partition + "/" + KeyEncoding.display(sortKey);
   }
 }

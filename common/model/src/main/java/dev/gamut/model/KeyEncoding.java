@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes integers, dates, instants, UUIDs and tuples as key parts that sort in the order of their
@@ -42,6 +44,8 @@ public final class KeyEncoding {
   private static final long TEN_TO_THE_19 = Long.parseUnsignedLong("10000000000000000000");
   private static final int TERMINATOR = 1;
   private static final int ESCAPE = 2;
+  private static final int DISPLAYED_TUPLE_BYTES_MAX = 256;
+  private static final Pattern TEXT_TUPLE = Pattern.compile("([^\\p{C}\\x{fffd}]+\\x01){2,}");
   private static final Instant FIRST = Instant.parse("0001-01-01T00:00:00Z");
   private static final Instant LAST = Instant.parse("9999-12-31T23:59:59.999999999Z");
   private static final DateTimeFormatter INSTANTS =
@@ -90,6 +94,14 @@ public final class KeyEncoding {
       values.add(decode(elements.get(values.size()), type));
     }
     return List.copyOf(values);
+  }
+
+  /// Returns a form of a key part for messages. Only a short tuple of text is recognized, because
+  /// binary keys can look like other tuples.
+  static String display(Bytes part) {
+    return part.length() <= DISPLAYED_TUPLE_BYTES_MAX && TEXT_TUPLE.matcher(part.toUtf8()).matches()
+        ? split(part).stream().map(Bytes::toString).collect(Collectors.joining(", ", "(", ")"))
+        : part.toString();
   }
 
   static Bytes bytes(Object value) {
