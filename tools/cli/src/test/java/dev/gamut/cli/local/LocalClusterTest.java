@@ -304,7 +304,10 @@ final class LocalClusterTest {
     LocalNode node = original.node("n1");
     original.startAll(List.of(node), _ -> {});
     Path folderOfCopy = temporary.resolve("copy");
+    // A running node deletes files during the copy.
+    original.pause(node);
     copy(folder, folderOfCopy);
+    original.resume(node);
 
     LocalCluster copy = LocalCluster.open(folderOfCopy, JVM);
     LocalNode copied = copy.node("n1");
