@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
@@ -13,6 +14,7 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.MigrationCall;
+import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.WriteTerms;
@@ -31,6 +33,7 @@ import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.event.FaultMix;
+import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -141,6 +144,29 @@ final class RetriesAcrossUpgradeTest {
     }
     assertInstanceOf(Outcome.Unknown.class, put(id, 1));
     assertInstanceOf(Outcome.Applied.class, put(id, 3));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void aDeleteReplacesAPutWhoseCoordinatorIsDistant(int distant) {
+    startBeforeUpgrade();
+    change(
+        new CatalogChange.CreateTable(TableSpec.leaderless("t").withPartitions(1).withReplicas(3)));
+    ThreeSites.write(client, MigratingCluster.put("t", "other", "v", new Condition.Always()));
+    SimulatedMachine far = cluster.machines().get(distant);
+    LinkProfile slow = new LinkProfile(400_000_000, 0, 1L << 30, 1L << 26);
+    cluster.machines().stream()
+        .filter(node -> node != far)
+        .forEach(node -> world.network().between(far, node, slow));
+    world.runFor(5 * SECOND);
+
+    ThreeSites.write(client, MigratingCluster.put("t", "k", "v", new Condition.Always()));
+    ThreeSites.write(
+        client, new Call.Delete("t", Key.of("k"), new Condition.Always(), TIMEOUT_NANOS));
+    world.runFor(5 * SECOND);
+
+    Call get = new Call.Get("t", Key.of("k"), ReadTerms.within(TIMEOUT_NANOS));
+    assertNull(ThreeSites.expect(Reply.Read.class, client, get).item());
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.gamut.client.core.operation;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Level;
@@ -96,14 +97,32 @@ final class CoordinatorFailover {
   ///
   /// On a retry, the replicas search for the first attempt and promise not to execute it afterward.
   /// That search can be inconclusive, as during a replica move or an outage.
+  ///
+  /// The first attempt of a put whose retry could become a second value also waits.
   static boolean isHarmedByRetry(OperationAttempt attempt) {
     PendingOperation pending = attempt.pending;
     return pending.operation instanceof Operation.Write
-        && (!pending.needsOperationId || mayReadFirst(pending))
         && pending.isCallersFirst()
         && attempt.isSent()
         && !attempt.followsOwnAttempt
-        && isOfCounter(pending);
+        && (isOfCounter(pending)
+            ? !pending.needsOperationId || mayReadFirst(pending)
+            : hasUnlinkedAttempts(pending));
+  }
+
+  /// The item format of 0.5.0 stores the attempts of a put as separate siblings, so that a delete
+  /// can replace one and leave another.
+  private static boolean hasUnlinkedAttempts(PendingOperation pending) {
+    CatalogView view = pending.dispatcher.catalog().view();
+    if (view == null || view.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      return false;
+    }
+    Table table = view.catalog().table(pending.table());
+    return table != null
+        && table.spec().strategy().hasQuorums()
+        && table.spec().quorums().conflict() != ConflictPolicy.LAST_WRITER_WINS
+        && pending.operation instanceof Operation.Put
+        && pending.operation.isUnconditionalWrite();
   }
 
   private static boolean isOfCounter(PendingOperation pending) {
