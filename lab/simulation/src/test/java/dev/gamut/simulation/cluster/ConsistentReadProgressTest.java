@@ -15,6 +15,7 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,6 +115,19 @@ final class ConsistentReadProgressTest {
     cluster.change(new CatalogChange.DropTable("t"));
     cluster.change(new CatalogChange.RenameTable("u", "t"));
     assertInstanceOf(Reply.Many.class, cluster.call(readAll(4)));
+  }
+
+  @Test
+  void aReadDoesNotWaitForItsOwnLockOfAnItemThatExpires() {
+    create(4, 400);
+    for (int ttlMillis = 500; ttlMillis <= 5_000; ttlMillis += 250) {
+      Value value = Value.text("v").withTtl(ttlMillis);
+      cluster.call(new Call.Put("t", Key.of("k0"), value, ALWAYS, terms));
+      long startNanos = cluster.world.nowNanos();
+      assertInstanceOf(Reply.Many.class, cluster.call(readAll(2)));
+      long millis = (cluster.world.nowNanos() - startNanos) / 1_000_000;
+      assertTrue(millis < 5_000, "TTL " + ttlMillis + " ms: the read took " + millis + " ms");
+    }
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.gamut.node.strategy.replica;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.LogClock;
@@ -10,9 +11,11 @@ import dev.gamut.node.statemachine.TransactionLocks;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
+import dev.gamut.wire.TransactionRequest.TransactionId;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -48,6 +51,7 @@ public final class ItemExpiry {
   private @Nullable HybridTime lastApplied;
   private boolean isLogTimeOnly;
   private BooleanSupplier hasSynchronousIndexes = () -> false;
+  private @Nullable TransactionLocks locks;
 
   private ItemExpiry(
       ReplicaHost host,
@@ -120,25 +124,46 @@ public final class ItemExpiry {
     }
   }
 
-  /// Sets the test of whether deleting an item can require the partitions of an index.
-  void onIndexed(BooleanSupplier isIndexed) {
+  /// Sets what can delay the delete of an item: locks, and the partitions of an index.
+  void setTransactions(TransactionLocks keyLocks, BooleanSupplier isIndexed) {
+    locks = keyLocks;
     hasSynchronousIndexes = isIndexed;
   }
 
   /// Advances the log's time past an expired item's deadline. That normally deletes the item. In a
   /// table with a synchronous index it logs an entry without effect instead, so that reads do not
-  /// depend on the index's partitions.
+  /// depend on the index's partitions. It also does so if the key is locked only against writes,
+  /// because the read may belong to the holder of that lock.
   ///
   /// @param done receives null on success, and otherwise the error
   void settle(Bytes encodedKey, Item expired, Consumer<Result.@Nullable Refused> done) {
-    if (partition == null || !hasSynchronousIndexes.getAsBoolean()) {
+    boolean isReadLocked =
+        isLocked(encodedKey, true)
+            && !isLocked(encodedKey, false)
+            && host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
+    if (partition == null || !(isReadLocked || hasSynchronousIndexes.getAsBoolean())) {
       delete(encodedKey, expired, done);
       return;
     }
     Operation noChange =
         new Operation.OfTransaction(new TransactionRequest.DefineIndexes(0, List.of()));
+    // A transaction that was prepared meanwhile can have seen the item, and precedes the read.
     writes.accept(
-        InternalCall.of(host, partition, noChange, result -> done.accept(refusal(result))));
+        InternalCall.of(
+            host,
+            partition,
+            noChange,
+            result ->
+                done.accept(
+                    isLocked(encodedKey, false) ? TransactionLocks.LOCKED : refusal(result))));
+  }
+
+  private boolean isLocked(Bytes encodedKey, boolean isForWriting) {
+    Set<TransactionId> holders = new TreeSet<>();
+    if (locks != null) {
+      locks.addHolders(encodedKey, isForWriting, holders);
+    }
+    return !holders.isEmpty();
   }
 
   /// Deletes an expired item with a log entry whose timestamp is past the item's deadline.

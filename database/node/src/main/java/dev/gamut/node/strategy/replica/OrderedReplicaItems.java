@@ -53,7 +53,7 @@ public final class OrderedReplicaItems {
     Transactions transactions = machine.transactions();
     if (transactions != null) {
       transactions.locks().setReaderClock(expiry::now);
-      expiry.onIndexed(() -> !transactions.indexes().isEmpty());
+      expiry.setTransactions(transactions.locks(), () -> !transactions.indexes().isEmpty());
     }
     LocalIndexes indexes = machine.indexes();
     this.ranges =
