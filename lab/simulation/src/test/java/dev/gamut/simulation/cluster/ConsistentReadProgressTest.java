@@ -16,6 +16,8 @@ import dev.gamut.model.Key;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.event.LinkProfile;
+import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,6 +130,41 @@ final class ConsistentReadProgressTest {
       long millis = (cluster.world.nowNanos() - startNanos) / 1_000_000;
       assertTrue(millis < 5_000, "TTL " + ttlMillis + " ms: the read took " + millis + " ms");
     }
+  }
+
+  /// The link between the leaders of the keys is cut, so a relay makes their round trip 1.5 s.
+  @Test
+  void aReadWaitsForOneTransferOverARelayedLink() {
+    cluster.create(TableSpec.consensus("t").withReplicas(3).withPartitions(3));
+    cluster.world.runFor(5 * SECOND);
+    List<SimulatedMachine> nodes = cluster.cluster.machines();
+    List<SimulatedMachine> west = List.of(nodes.get(2), cluster.client.machine());
+    setRoundTrip(nodes.get(0), nodes.get(1), 800);
+    for (SimulatedMachine each : west) {
+      setRoundTrip(each, nodes.get(0), 100);
+      setRoundTrip(each, nodes.get(1), 700);
+    }
+    cluster.world.runFor(15 * SECOND);
+    terms = WriteTerms.within(21 * SECOND);
+    var _ = cluster.world.network().partition(List.of(nodes.get(0)), west);
+    cluster.world.runFor(10 * SECOND);
+    Map<Integer, Reply> failed = new TreeMap<>();
+    for (int i = 0; i <= 12; i++) {
+      int delayMillis = i * 500;
+      cluster.call(transfer(0, 1));
+      cluster.client.submit(readAll(2), reply -> failed.put(delayMillis, reply));
+      cluster.world.runFor(delayMillis * 1_000_000L);
+      cluster.client.submit(transfer(0, 1), _ -> {});
+      cluster.world.runFor(30 * SECOND);
+      assertTrue(failed.containsKey(delayMillis));
+    }
+    failed.values().removeIf(Reply.Many.class::isInstance);
+    assertEquals(Map.of(), failed);
+  }
+
+  private void setRoundTrip(SimulatedMachine one, SimulatedMachine other, long millis) {
+    LinkProfile link = new LinkProfile(millis * 500_000, 0, 1L << 30, 1L << 26);
+    cluster.world.network().between(one, other, link);
   }
 
   @Test

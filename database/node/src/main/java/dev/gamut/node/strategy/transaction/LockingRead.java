@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Queueing takes one round trip after another. If that is too slow, the read queues only in the
 /// partitions where its keys are contended. A conflict in another partition ends the attempt, and
-/// the next attempt queues there too.
+/// the next attempt queues there too, or in all partitions if the timeout permits.
 ///
 /// A participant releases a lock without a request only if the home's log aborts the transaction,
 /// or if the home is closed ([OrphanedTransactionLocks]). A leader logs no abort while it runs the
@@ -58,7 +58,11 @@ final class LockingRead {
   private static final Limit QUEUE_NANOS =
       new Limit("transaction.read-queue-time", 1_000_000_000, 0, 1_000_000);
 
-  /// The part of the caller's timeout that is reserved for the response, excluding round trips.
+  /// After a conflict, it also does so if they fit this many times into the caller's timeout.
+  private static final int QUEUE_SHARE_DIVISOR = 4;
+
+  /// The part of the caller's timeout that is reserved for the response. It includes no round
+  /// trips, because an attempt that ends this late has no successor.
   private static final long RESPONSE_NANOS = 500_000_000;
 
   private static final long RELEASE_RETRY_NANOS = 200_000_000;
@@ -140,8 +144,13 @@ final class LockingRead {
       end(NOT_UPGRADED);
       return;
     }
-    expireAt(now() + (call.deadlineNanos() - now()) / 2);
+    expireHalfway();
     coordinator.others.locate(request, this::located);
+  }
+
+  /// Leaves time for another attempt if the next request is lost.
+  private void expireHalfway() {
+    expireAt(now() + (call.deadlineNanos() - now()) / 2);
   }
 
   private void expireAt(long nanos) {
@@ -173,6 +182,11 @@ final class LockingRead {
             contended.add(partition);
           }
         });
+    long queueNanos = coordinator.host.withRoundTrips(0, parts.size());
+    if (!contended.isEmpty()
+        && queueNanos <= (call.deadlineNanos() - now()) / QUEUE_SHARE_DIVISOR) {
+      return List.copyOf(parts.keySet());
+    }
     return parts.keySet().stream()
         .filter(each -> contended.contains(each) || located.inCutover().contains(each))
         .toList();
@@ -184,6 +198,7 @@ final class LockingRead {
       return;
     }
     PartitionId next = left.getFirst();
+    expireHalfway();
     request(
         next,
         TransactionRequest.AwaitTurn.of(id.request(), requireNonNull(parts.get(next))),
@@ -193,8 +208,7 @@ final class LockingRead {
   private void lockAll() {
     long lockedNanos = coordinator.host.withRoundTrips(LOCKED_NANOS, 40);
     long leftNanos = call.deadlineNanos() - now();
-    long usableNanos =
-        Math.max(leftNanos / 2, leftNanos - coordinator.host.withRoundTrips(RESPONSE_NANOS, 2));
+    long usableNanos = Math.max(leftNanos / 2, leftNanos - RESPONSE_NANOS);
     expireAt(now() + Math.min(lockedNanos, usableNanos));
     unlockedCount = parts.size();
     holders.clear();
