@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -60,6 +61,8 @@ final class SitesTest {
     }
     move("eu", FAR);
     cluster.catalog = cluster.catalog.withMembers(cluster.catalog.version() + 1, members);
+    cluster.catalog =
+        cluster.catalog.withClusterVersion(cluster.catalog.version() + 1, ClusterVersion.V0_6);
     add(TableSpec.multiLeader("profiles").withPartitions(1).withReplicas(3), 100, nodes);
     add(TableSpec.leaderless("posts").withPartitions(1).withReplicas(6), 200, nodes);
     add(TableSpec.consensus("accounts").withPartitions(1).withReplicas(6), 300, nodes);
