@@ -4,8 +4,11 @@ import dev.gamut.sql.SqlText.Token;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Handles calls of DuckDB's table function `query`, whose argument is the text of a subquery.
+/// Handles calls of the DuckDB functions whose argument is the text of a subquery, or a name.
 final class QueryFunctionCalls {
+  /// The tokens after which `query(` begins an alias or a common table expression.
+  private static final List<String> BEFORE_DEFINED_NAME = List.of("with", "recursive", "as", ")");
+
   private QueryFunctionCalls() {}
 
   /// Replaces each call whose argument is a literal with the subquery.
@@ -13,7 +16,7 @@ final class QueryFunctionCalls {
     List<Token> tokens = SqlText.tokens(sql);
     for (int i = 0; i + 3 < tokens.size(); i++) {
       Token argument = tokens.get(i + 2);
-      if (isCall(tokens, i) && argument.isQuoted() && tokens.get(i + 3).is(")")) {
+      if (isCall(tokens, i) && hasLiteralArgument(tokens, i)) {
         return inline(
             sql.substring(0, tokens.get(i).start())
                 + ("(" + String.join(" ", SqlText.split(argument.text(), ";")) + ")")
@@ -23,9 +26,21 @@ final class QueryFunctionCalls {
     return sql;
   }
 
-  static boolean areIn(String sql) {
+  /// Returns whether a statement reads a subquery, table or variable that its text does not show.
+  static boolean hasHiddenInput(String sql) {
     List<Token> tokens = SqlText.tokens(sql);
-    return IntStream.range(0, tokens.size() - 1).anyMatch(i -> isCall(tokens, i));
+    return IntStream.range(1, tokens.size() - 3)
+        .filter(i -> tokens.get(i + 1).is("("))
+        .anyMatch(
+            i ->
+                tokens.get(i).is("query")
+                    ? BEFORE_DEFINED_NAME.stream().noneMatch(tokens.get(i - 1)::is)
+                    : (tokens.get(i).is("getvariable") || tokens.get(i).is("query_table"))
+                        && !hasLiteralArgument(tokens, i));
+  }
+
+  private static boolean hasLiteralArgument(List<Token> tokens, int index) {
+    return tokens.get(index + 2).isQuoted() && tokens.get(index + 3).is(")");
   }
 
   private static boolean isCall(List<Token> tokens, int index) {

@@ -62,7 +62,9 @@ final class RoundingCheck {
     if (loaded.isRounded() || floatArithmetic(inlined, loaded).isFound()) {
       return TOO_MANY_DIGITS;
     }
-    if (!loaded.floatFields().isEmpty() && QueryFunctionCalls.areIn(inlined)) {
+    boolean hasFloats =
+        !loaded.floatFields().isEmpty() || !storedFloats.values().stream().allMatch(Set::isEmpty);
+    if (hasFloats && QueryFunctionCalls.hasHiddenInput(inlined)) {
       return UNCHECKED;
     }
     return hasExactCasts
