@@ -289,7 +289,27 @@ def check(testbed, db, kafka):
     wait_for("the dead letter", dead_letters.count)
     expect([record.key() for record in dead_letters.records], [b'"bad"'], "dead letters")
     step("the sink has copied the table")
+    check_unique_index(db, kafka, producer, dead_letters)
     check_large_items_and_reset(kafka, writers.table, topic)
+
+
+def check_unique_index(db, kafka, producer, dead_letters):
+    table = db.create_table("seats", partitions=1)
+    table.create_index("by-seat", ["seat"], unique=True)
+    for key, seat in (("a", 1), ("a", 2), ("b", 1), ("c", 1)):
+        producer.produce("seats", json.dumps({"seat": seat}), key)
+    producer.flush(30)
+    strings = "org.apache.kafka.connect.storage.StringConverter"
+    changes = {"key.converter": strings, "value.converter": strings, "value.format": "json"}
+    expect(kafka.deploy("sink", topics="seats", table="seats", **changes)[0], 200, "reconfiguring")
+    wait_for("the duplicate", lambda: dead_letters.count() >= 2)
+    expect(kafka.rest("PUT", "/connectors/sink/stop")[0], 204, "stopping")
+    wait_for("the reset", lambda: kafka.rest("DELETE", "/connectors/sink/offsets")[0] == 200)
+    expect(kafka.rest("PUT", "/connectors/sink/resume")[0], 202, "resuming")
+    wait_for("the redelivered duplicate", lambda: dead_letters.count() >= 3)
+    expect({record.key() for record in dead_letters.records[1:]}, {b"c"}, "dead letters")
+    expect({item.key: item.value["seat"] for item in table.scan()}, {"a": 2, "b": 1}, "seats")
+    step("only the real duplicate was rejected in a redelivery")
 
 
 def check_large_items_and_reset(kafka, table, topic):

@@ -96,9 +96,9 @@ public final class Upserts {
   /// Applies all valid writes.
   ///
   /// @param ended receives the index of each write that is applied or invalid, and in the latter
-  ///   case the reason. A write that violates a unique index is invalid
+  ///   case the error. A write that violates a unique index is invalid
   /// @throws GamutException if the table accepts no such writes from this client
-  public void apply(List<Write> writes, BiConsumer<Integer, Optional<String>> ended)
+  public void apply(List<Write> writes, BiConsumer<Integer, Optional<GamutException>> ended)
       throws TimeoutException, InterruptedException {
     Map<Key, ArrayDeque<Integer>> pending = new LinkedHashMap<>();
     for (int i = 0; i < writes.size(); i++) {
@@ -161,7 +161,7 @@ public final class Upserts {
       List<Write> writes,
       List<Integer> next,
       Map<Key, ArrayDeque<Integer>> pending,
-      BiConsumer<Integer, Optional<String>> ended)
+      BiConsumer<Integer, Optional<GamutException>> ended)
       throws InterruptedException {
     TableSpec spec = table.spec();
     if (spec.strategy().ordersWrites()) {
@@ -187,7 +187,7 @@ public final class Upserts {
         blockers.put(index, duplicate.existingKey());
       } else if (failure == null) {
         remove(pending, writes.get(index).key());
-        ended.accept(index, Optional.ofNullable(invalid.get(index)).map(Throwable::getMessage));
+        ended.accept(index, Optional.ofNullable(invalid.get(index)));
       } else if (trouble == null) {
         trouble = failure;
       }
@@ -200,7 +200,7 @@ public final class Upserts {
     blockers.values().removeIf(changing::contains);
     for (int index : blockers.keySet()) {
       remove(pending, writes.get(index).key());
-      ended.accept(index, Optional.ofNullable(invalid.get(index)).map(Throwable::getMessage));
+      ended.accept(index, Optional.ofNullable(invalid.get(index)));
     }
     return trouble;
   }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -30,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes each batch of records before it returns, so that every committed offset has been applied.
+/// Writes each batch of records before it returns, except for [PostponedDuplicates], whose offsets
+/// it withholds. Every committed offset has therefore been applied or reported as invalid.
 ///
 /// Kafka reassigns the partitions of a task that stalls, and the task learns of it only when Kafka
 /// Connect polls the broker. Its older records would overwrite those of the new owner. A call of
@@ -49,6 +51,7 @@ public final class GamutSinkTask extends SinkTask {
 
   private final LongSupplier clockNanos;
   private final PendingSinkRecords pending = new PendingSinkRecords();
+  private final PostponedDuplicates postponed = new PostponedDuplicates();
 
   /// The written records of a batch that is to be redelivered, with the reason if they are invalid.
   /// Without them, a batch that needs longer than the time limit would never end.
@@ -99,14 +102,18 @@ public final class GamutSinkTask extends SinkTask {
   @Override
   public void close(Collection<TopicPartition> partitions) {
     pending.revoke(partitions);
+    postponed.revoke(partitions);
   }
 
-  /// Withholds the offsets of revoked records, which Kafka Connect can count as written.
+  /// Withholds the offsets of revoked and postponed records, which Kafka Connect counts as written.
   @Override
   public Map<TopicPartition, OffsetAndMetadata> preCommit(
       Map<TopicPartition, OffsetAndMetadata> offsets) {
     Map<TopicPartition, OffsetAndMetadata> written = new LinkedHashMap<>(offsets);
     written.keySet().removeIf(pending::hasSkipped);
+    postponed
+        .firstOffsets()
+        .forEach((partition, offset) -> written.replace(partition, new OffsetAndMetadata(offset)));
     return written;
   }
 
@@ -115,11 +122,19 @@ public final class GamutSinkTask extends SinkTask {
     List<SinkRecord> records = pending.receive(delivered);
     long startNanos = deferIfStalled();
     try {
-      if (!records.isEmpty() && startNanos - resumeNanos < 0) {
+      boolean isDeferred = startNanos - resumeNanos < 0;
+      if (!records.isEmpty() && isDeferred) {
         throw new RetriableException(
             "the task was delayed, so Kafka may have reassigned its partitions; retrying shortly");
       }
-      write(records, startNanos + timeLimit.toNanos());
+      long endNanos = startNanos + timeLimit.toNanos();
+      write(records, endNanos);
+      if (!records.isEmpty() || isDeferred) {
+        postponed.noteDelivery(clockNanos.getAsLong());
+      }
+      if (!isDeferred) {
+        retryDuplicates(endNanos);
+      }
       pending.complete();
       ended.clear();
       fencedAttempts = 0;
@@ -181,7 +196,13 @@ public final class GamutSinkTask extends SinkTask {
     if (!settings.toleratesErrors()) {
       report(bad);
     }
-    batches.forEach((table, batch) -> apply(table, batch, endNanos));
+    batches.forEach(
+        (table, batch) ->
+            apply(
+                table,
+                batch.writes(),
+                endNanos,
+                (i, error) -> end(table, batch.records().get(i), batch.writes().get(i), error)));
     for (SinkRecord record : records) {
       ended
           .getOrDefault(record, Optional.empty())
@@ -191,14 +212,53 @@ public final class GamutSinkTask extends SinkTask {
     report(bad);
   }
 
-  private void apply(String table, Batch batch, long endNanos) {
+  private void end(
+      String table, SinkRecord record, Upserts.Write write, Optional<GamutException> error) {
+    boolean isDuplicate = error.orElse(null) instanceof GamutException.DuplicateValueException;
+    if (isDuplicate) {
+      postponed.add(table, record, write, clockNanos.getAsLong());
+    } else if (error.isEmpty()) {
+      postponed.remove(table, write.key());
+    }
+    ended.put(record, isDuplicate ? Optional.empty() : error.map(Throwable::getMessage));
+  }
+
+  private void retryDuplicates(long endNanos) {
+    postponed
+        .due(clockNanos.getAsLong())
+        .forEach(
+            (table, due) ->
+                apply(
+                    table,
+                    due.stream().map(entry -> entry.write).toList(),
+                    endNanos,
+                    (i, error) -> endRetry(due.get(i), error)));
+    Map<PostponedDuplicates.Entry, String> failed = postponed.failed();
+    report(failed.entrySet().stream().map(e -> bad(e.getKey().record, e.getValue())).toList());
+    failed.keySet().forEach(entry -> postponed.remove(entry.table, entry.write.key()));
+  }
+
+  private void endRetry(PostponedDuplicates.Entry entry, Optional<GamutException> error) {
+    if (error.isPresent()) {
+      String reason = String.valueOf(error.get().getMessage());
+      postponed.rejectAgain(entry, reason, clockNanos.getAsLong());
+    } else {
+      postponed.remove(entry.table, entry.write.key());
+    }
+  }
+
+  private void apply(
+      String table,
+      List<Upserts.Write> writes,
+      long endNanos,
+      BiConsumer<Integer, Optional<GamutException>> onEnd) {
     try {
       new Upserts(
               requireNonNull(gamut),
               table,
               requireNonNull(config).reloadsToken(),
               () -> endNanos - clockNanos.getAsLong())
-          .apply(batch.writes(), (index, fault) -> ended.put(batch.records().get(index), fault));
+          .apply(writes, onEnd);
     } catch (GamutException.FencedException e) {
       resumeNanos = clockNanos.getAsLong() + DEFERRAL.toNanos();
       String cause = "another task has taken over a partition that is written to table " + table;

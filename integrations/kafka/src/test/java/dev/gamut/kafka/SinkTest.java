@@ -107,6 +107,8 @@ final class SinkTest {
     start(task, table, format, tolerance, queue, reporter);
     try {
       task.put(records);
+      pass(5);
+      task.put(List.of());
     } finally {
       task.stop();
     }
@@ -236,6 +238,83 @@ final class SinkTest {
     put("moves", "json", "none");
     assertEquals(seat(10), table.get("k9").text().orElseThrow());
     assertEquals(seat(1), table.get("k2").text().orElseThrow());
+  }
+
+  @Test
+  void redeliveredRecordsAreNotDuplicates() {
+    Table table = GAMUT.createTable(TableSpec.consensus("replayed").withPartitions(2));
+    table.openUniqueIndex("by-seat", "seat");
+    add("a", seat(1));
+    add("a", seat(2));
+    add("b", seat(1));
+    put("replayed", "json", "none");
+    put("replayed", "json", "none");
+
+    GamutSinkTask task = new GamutSinkTask(clockNanos::get);
+    start(task, "replayed");
+    try {
+      for (SinkRecord record : records) {
+        task.put(List.of(record));
+        pass(10);
+      }
+      task.put(List.of());
+    } finally {
+      task.stop();
+    }
+    assertEquals(List.of(), deadLetters);
+    assertEquals(seat(2), table.get("a").text().orElseThrow());
+    assertEquals(seat(1), table.get("b").text().orElseThrow());
+  }
+
+  @Test
+  void aRecordWaitsUncommittedUntilAnotherPartitionFreesItsValue() {
+    Table table = GAMUT.createTable(TableSpec.consensus("freed").withPartitions(2));
+    table.openUniqueIndex("by-seat", "seat");
+    add("a", seat(1));
+    put("freed", "json", "none");
+    records.clear();
+    add("c", seat(3));
+    add("b", seat(1));
+    add("d", seat(4));
+    TopicPartition partition = new TopicPartition("topic", 0);
+    var consumed = Map.of(partition, new OffsetAndMetadata(3));
+    GamutSinkTask task = new GamutSinkTask(clockNanos::get);
+    start(task, "freed");
+    try {
+      task.put(records);
+      assertEquals(Map.of(partition, new OffsetAndMetadata(1)), task.preCommit(consumed));
+      pass(1);
+      task.put(List.of(new SinkRecord("topic", 1, null, "a", null, seat(2), 0)));
+      assertEquals(consumed, task.preCommit(consumed));
+    } finally {
+      task.stop();
+    }
+    assertEquals(List.of(), deadLetters);
+    assertEquals(seat(1), table.get("b").text().orElseThrow());
+  }
+
+  @Test
+  void aBusyTaskReportsADuplicateAfterTwoMinutesUnlessItsPartitionIsRevoked() {
+    Table table = GAMUT.createTable(TableSpec.consensus("busy").withPartitions(1));
+    table.openUniqueIndex("by-seat", "seat");
+    add("a", seat(1));
+    add("b", seat(1));
+    records.add(new SinkRecord("topic", 1, null, "c", null, seat(1), 99));
+    GamutSinkTask task = new GamutSinkTask(clockNanos::get);
+    start(task, "busy");
+    try {
+      task.put(records);
+      task.close(List.of(new TopicPartition("topic", 1)));
+      for (int i = 0; i < 12; i++) {
+        assertEquals(List.of(), deadLetters);
+        pass(10);
+        add("other", seat(2));
+        task.put(List.of(records.getLast()));
+      }
+    } finally {
+      task.stop();
+    }
+    assertEquals(List.of(1L), deadLetters);
   }
 
   @Test

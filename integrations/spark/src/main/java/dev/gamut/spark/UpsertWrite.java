@@ -109,7 +109,10 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
       long endNanos = System.nanoTime() + TIMEOUT.toNanos();
       try {
         new Upserts(gamut, table, reloadsToken, () -> endNanos - System.nanoTime())
-            .apply(writes, (index, fault) -> fault.ifPresent(why -> invalid.put(index, why)));
+            .apply(
+                writes,
+                (index, fault) ->
+                    fault.ifPresent(why -> invalid.put(index, String.valueOf(why.getMessage()))));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new InterruptedIOException("interrupted while writing");
