@@ -150,8 +150,7 @@ public final class SnapshotSplit implements Serializable {
       int partition = in.natural();
       ViewAddress view =
           in.bool()
-              ? new ViewAddress(
-                  new NodeId(in.natural()), new PartitionId(in.varint()), in.i64(), order)
+              ? new ViewAddress(new NodeId(in.natural()), PartitionId.read(in), in.i64(), order)
               : null;
       ScanBounds bounds = new ScanBounds(in.bytes(), in.bool() ? in.bytes() : null, in.bytes());
       in.finish();

@@ -9,6 +9,14 @@ public record PartitionId(long value) implements Comparable<PartitionId> {
     Invariant.require(value >= 0, "partition id negative: %d", value);
   }
 
+  public static PartitionId read(ByteReader in) throws MalformedException {
+    long value = in.varint();
+    if (value < 0) {
+      throw new MalformedException("partition id out of range: " + Long.toUnsignedString(value));
+    }
+    return new PartitionId(value);
+  }
+
   @Override
   public int compareTo(PartitionId other) {
     return Long.compare(value, other.value);

@@ -299,7 +299,7 @@ public record PartitionDescriptor(
   }
 
   private static PartitionDescriptor readFields(ByteReader in) throws MalformedException {
-    PartitionId id = new PartitionId(in.varint());
+    PartitionId id = PartitionId.read(in);
     TableId table = new TableId(in.natural());
     long epoch = in.varint();
     long origin = in.varint();

@@ -204,7 +204,7 @@ public record Receipt(
               Level.Kind.values()[level],
               in.u8(),
               new NodeId(in.natural()),
-              new PartitionId(in.varint()),
+              PartitionId.read(in),
               readNodes(in),
               readNodes(in),
               readNodes(in),

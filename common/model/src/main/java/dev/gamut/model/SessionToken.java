@@ -114,7 +114,7 @@ public record SessionToken(
     SequencedMap<PartitionId, SessionMark> marks = new LinkedHashMap<>();
     int count = in.count(2);
     for (int i = 0; i < count; i++) {
-      marks.put(new PartitionId(in.varint()), SessionMark.read(in));
+      marks.put(PartitionId.read(in), SessionMark.read(in));
     }
     in.finish();
     return new SessionToken(stamp, marks, (flags & CUT) != 0, (flags & TRANSACTED) != 0);

@@ -291,7 +291,7 @@ public record NodeStatus(
     }
 
     static ReplicaStatus read(ByteReader in) throws MalformedException {
-      PartitionId partition = new PartitionId(in.varint());
+      PartitionId partition = PartitionId.read(in);
       TableId table = new TableId(in.natural());
       String role = in.text();
       long term = in.varint();

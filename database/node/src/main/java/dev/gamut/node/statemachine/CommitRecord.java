@@ -32,8 +32,6 @@ public record CommitRecord(TransactionId id, Version version, List<PartitionId> 
       throw Transactions.unknown(format);
     }
     return new CommitRecord(
-        TransactionId.read(in),
-        Version.read(in),
-        in.list(1, each -> new PartitionId(each.varint())));
+        TransactionId.read(in), Version.read(in), in.list(1, PartitionId::read));
   }
 }

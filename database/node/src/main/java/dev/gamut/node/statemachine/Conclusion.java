@@ -42,7 +42,7 @@ public record Conclusion(
     return new Conclusion(
         TransactionId.read(in),
         in.varint(),
-        in.list(1, each -> new PartitionId(each.varint())),
+        in.list(1, PartitionId::read),
         in.list(5, RowChange::read),
         in.bool() ? readRefusal(in) : null);
   }

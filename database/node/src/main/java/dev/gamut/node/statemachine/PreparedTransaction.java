@@ -67,7 +67,7 @@ public record PreparedTransaction(
     return new PreparedTransaction(
         OperationId.read(in),
         new HybridTime(in.i64()),
-        new PartitionId(in.varint()),
+        PartitionId.read(in),
         in.i32(),
         in.varint(),
         in.list(2, EvaluatedStep::read),
