@@ -600,6 +600,9 @@ public sealed interface TransactionRequest {
     int request = in.i32();
     long ticket = in.i64();
     long reserveNanos = in.varint();
+    if (reserveNanos < 0 || (reserveNanos > 0 && ticket == 0)) {
+      throw new MalformedException("a reservation needs a ticket and a positive duration");
+    }
     List<KeyUse> keys = in.list(5, TransactionRequest::readKeyOrRange);
     return new AwaitTurn(request, keys, ticket, reserveNanos);
   }
