@@ -4,6 +4,7 @@
 # Filters Maven's log down to each module's totals and every failure, and lists the slowest classes.
 show_tests() {
   awk '
+    { gsub(/\033\[[0-9;]*m/, ""); sub(/ -> \[Help 1\]$/, "") }
     /^\[INFO\] Building gamut/ { sub(/^gamut-/, "", $3); print "== " $3; fflush() }
     /^\[ERROR\]/ && !/Help 1|Re-run Maven|full stack trace|possible solutions|After correcting|^\[ERROR\] *$|See dump|individual test results|rf :|^\[ERROR\] Tests run: [0-9]+, .*Skipped: [0-9]+ *$/ {
       print substr($0, 9); fflush()

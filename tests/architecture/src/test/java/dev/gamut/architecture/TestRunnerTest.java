@@ -118,6 +118,13 @@ final class TestRunnerTest {
   }
 
   @Test
+  void aOneLineErrorOfMavenIsShown() throws Exception {
+    write("maven.log", "\033[0m[ERROR] No repository -> [Help 1]\n[ERROR] [Help 1] link\n\033[0m");
+    String filter = ". tools/launcher/test-results.sh; show_tests <maven.log";
+    assertEquals("No repository\n", run(List.of("sh", "-c", filter)).output());
+  }
+
+  @Test
   void anUnknownPartIsRejectedBeforeAnyRuns() throws Exception {
     Result result = test("--part", "first,frist");
     assertEquals(2, result.code());
