@@ -264,7 +264,9 @@ public sealed interface TransactionRequest {
     }
 
     private void writeTo(ByteWriter out) {
-      if (ticket == 0 && keys.stream().allMatch(key -> key.next() == null && key.range() == null)) {
+      if (ticket == 0
+          && reserveNanos == 0
+          && keys.stream().allMatch(key -> key.next() == null && key.range() == null)) {
         out.u8(7).i32(request).list(keys, key -> key.writeKey(out));
         return;
       }
@@ -600,9 +602,6 @@ public sealed interface TransactionRequest {
     int request = in.i32();
     long ticket = in.i64();
     long reserveNanos = in.varint();
-    if (reserveNanos < 0 || (reserveNanos > 0 && ticket == 0)) {
-      throw new MalformedException("a reservation needs a ticket and a positive duration");
-    }
     List<KeyUse> keys = in.list(5, TransactionRequest::readKeyOrRange);
     return new AwaitTurn(request, keys, ticket, reserveNanos);
   }
