@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Writes each batch of records before it returns, except for [PostponedDuplicates], whose offsets
-/// it withholds. Every committed offset has therefore been applied or reported as invalid.
+/// it withholds. Every committed record has been applied, superseded or reported as invalid.
 ///
 /// Kafka reassigns the partitions of a task that stalls, and the task learns of it only when Kafka
 /// Connect polls the broker. Its older records would overwrite those of the new owner. A call of
