@@ -2,12 +2,16 @@ package dev.gamut.sql;
 
 import dev.gamut.sql.SqlText.Token;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// Handles calls of the DuckDB functions whose argument is the text of a subquery, or a name.
 final class QueryFunctionCalls {
   /// The tokens after which `query(` begins an alias or a common table expression.
   private static final List<String> BEFORE_DEFINED_NAME = List.of("with", "recursive", "as", ")");
+
+  /// Arguments such as `['a', 'b'], true`, with each literal reduced to one quotation mark.
+  private static final String LITERAL_NAMES = "(?i)('|\\['(,')*+])(,(true|false))?";
 
   private QueryFunctionCalls() {}
 
@@ -36,7 +40,16 @@ final class QueryFunctionCalls {
                 tokens.get(i).is("query")
                     ? BEFORE_DEFINED_NAME.stream().noneMatch(tokens.get(i - 1)::is)
                     : (tokens.get(i).is("getvariable") || tokens.get(i).is("query_table"))
-                        && !hasLiteralArgument(tokens, i));
+                        && !hasOnlyLiteralNames(tokens, i));
+  }
+
+  private static boolean hasOnlyLiteralNames(List<Token> tokens, int index) {
+    return tokens.stream()
+        .skip(index + 2L)
+        .takeWhile(token -> !token.is(")"))
+        .map(token -> token.isQuoted() ? "'" : token.text())
+        .collect(Collectors.joining())
+        .matches(LITERAL_NAMES);
   }
 
   private static boolean hasLiteralArgument(List<Token> tokens, int index) {

@@ -372,6 +372,7 @@ final class ExactResultsTest {
         "1; create view vw (g) as select f from t; select sum(g) from query_table('v' || 'w')",
         "1; set variable x = (select max(f) from t); select getvariable('x') * 3",
         "1; create view v (g) as select f from t; select sum(g) from query_table('v')",
+        "1; create view v (g) as select f from t; select sum(g) from query_table(['v', 'v'])",
         "1; create view v (g) as select f from t; alter view v rename to w; select sum(g) from w",
         "1; create temp table u as select f g from t; alter table u rename to w; select g*3 from w",
         "1; create temp table u as select f g from t; alter table u rename g to h; select h*3 from"
@@ -385,6 +386,15 @@ final class ExactResultsTest {
     assertTrue(queries.isExact());
     var _ = column("select " + query);
     assertFalse(queries.isExact());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'v'", "['v']", "['v'], true"})
+  void literalTableNamesKeepAResultExact(String arguments) throws Exception {
+    fill("{'f':0.1,'n':1}", "{'f':1.5e-40,'n':2}");
+    assertEquals(
+        "3", column("create view v as from t; select sum(n) from query_table(" + arguments + ")"));
+    assertTrue(queries.isExact());
   }
 
   @Test
