@@ -318,6 +318,24 @@ final class SinkTest {
   }
 
   @Test
+  void duplicatesAboveTheMemoryLimitAreReportedAtOnce() {
+    Table table = GAMUT.createTable(TableSpec.consensus("bounded").withPartitions(1));
+    table.openUniqueIndex("by-seat", "seat");
+    add("owner", seat(1));
+    // With its overhead, each record takes slightly more than 1/128 of the limit.
+    String large = "{\"seat\":1,\"note\":\"" + "x".repeat(512 << 10) + "\"}";
+    IntStream.range(0, 130).forEach(i -> add("k" + i, large));
+    GamutSinkTask task = new GamutSinkTask(clockNanos::get);
+    start(task, "bounded");
+    try {
+      task.put(records);
+    } finally {
+      task.stop();
+    }
+    assertEquals(3, deadLetters.size());
+  }
+
+  @Test
   void aFormerOwnerCannotOverwriteTheValuesOfTheNewOne() {
     Table table = GAMUT.createTable(TableSpec.consensus("fenced").withPartitions(1));
     List<TopicPartition> partition = List.of(new TopicPartition("topic", 0));
