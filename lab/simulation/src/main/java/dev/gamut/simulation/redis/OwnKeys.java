@@ -13,6 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,11 @@ final class OwnKeys {
   /// The jobs that may have been executed, in order.
   private final List<Job> inDoubt = new ArrayList<>();
 
+  /// The pipeline that is running or that a crash has interrupted, and its replies by position.
+  private List<Job> running = List.of();
+
+  private final Map<Integer, Answer> received = new TreeMap<>();
+
   private final ArrayDeque<List<String>> history = new ArrayDeque<>();
 
   OwnKeys(
@@ -50,7 +57,7 @@ final class OwnKeys {
   }
 
   boolean isInDoubt() {
-    return !inDoubt.isEmpty();
+    return !inDoubt.isEmpty() || !running.isEmpty();
   }
 
   List<Job.Command> nextCommands(RedisCommandTable known, int count, boolean mayWrite) {
@@ -81,12 +88,22 @@ final class OwnKeys {
 
   /// Runs a pipeline, and compares its replies with the model.
   List<Answer> run(RedisCaller caller, List<Job> jobs) {
-    inDoubt.addAll(jobs);
-    List<Answer> answers = caller.submit(table, jobs);
-    inDoubt.clear();
-    for (int i = 0; i < jobs.size(); i++) {
-      Job job = jobs.get(i);
-      Answer answer = answers.get(i);
+    running = jobs;
+    List<Answer> answers = caller.submit(table, jobs, received::put);
+    endPipeline();
+    return answers;
+  }
+
+  /// Compares the received replies with the model. Jobs from the first missing reply on are in
+  /// doubt.
+  private void endPipeline() {
+    for (int i = 0; i < running.size(); i++) {
+      Job job = running.get(i);
+      Answer answer = received.get(i);
+      if (answer == null) {
+        inDoubt.addAll(running.subList(i, running.size()));
+        break;
+      }
       boolean isAborted =
           job instanceof Job.Transaction all
               && !all.watched().isEmpty()
@@ -97,7 +114,8 @@ final class OwnKeys {
         compare(job, answer);
       }
     }
-    return answers;
+    running = List.of();
+    received.clear();
   }
 
   /// Returns whether a job was rejected, as it may be, because the table has no transactions.
@@ -156,6 +174,7 @@ final class OwnKeys {
   /// Reads all keys, which must reflect a prefix of the jobs in doubt. Returns false if the read
   /// fails. If there are such jobs, the keys must not be used again, because they may still run.
   boolean verify(RedisCaller caller) {
+    endPipeline();
     Job dump = dump(caller.commands);
     Answer answer = caller.submit(table, dump);
     if (answer.isFailure()) {

@@ -22,7 +22,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -195,9 +197,20 @@ final class RedisCaller {
 
   /// Sends jobs as a pipeline.
   List<Answer> submit(String table, List<Job> jobs) {
+    return submit(table, jobs, (_, _) -> {});
+  }
+
+  /// Sends a pipeline, and reports each reply with its position as soon as it arrives.
+  List<Answer> submit(String table, List<Job> jobs, BiConsumer<Integer, Answer> onReply) {
     List<Runnable> releases = new ArrayList<>();
     List<Answer> answers =
-        host.steps().awaitAll(jobs, (job, done) -> send(table, job, releases, done));
+        host.steps()
+            .awaitAll(
+                IntStream.range(0, jobs.size()).boxed().toList(),
+                (position, done) -> {
+                  Consumer<Answer> report = answer -> onReply.accept(position, answer);
+                  send(table, jobs.get(position), releases, report.andThen(done));
+                });
     releases.forEach(Runnable::run);
     Invariant.check(
         answers.stream().dropWhile(it -> !it.stopsPipeline()).allMatch(Answer::stopsPipeline),
