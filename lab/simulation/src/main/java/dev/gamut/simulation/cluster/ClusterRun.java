@@ -185,6 +185,7 @@ public final class ClusterRun implements Simulation {
         new WorkloadRecorders(history, cluster::mayLose, cluster, pairs, limits.replicas());
     this.sideWorkloads = new FeatureWorkloads(world, shape, table, records);
     this.load = new BasicWorkload(world, shape, table, records, sideWorkloads);
+    cluster.onLog(sideWorkloads::logged);
     long seconds = world.entropy("run").between(10, 40) + shape.focus().extraSeconds();
     this.faultyNanos = seconds * SECOND;
   }

@@ -1,5 +1,6 @@
 package dev.gamut.simulation.cluster;
 
+import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.call.ClientCore;
 import dev.gamut.model.TableSpec;
@@ -16,6 +17,7 @@ import dev.gamut.simulation.workload.contract.ContractTables;
 import dev.gamut.simulation.workload.lock.LockScript;
 import dev.gamut.simulation.workload.lock.LockUser;
 import dev.gamut.simulation.workload.lock.LockUsers;
+import dev.gamut.simulation.workload.operator.ForcedRebuilder;
 import dev.gamut.simulation.workload.operator.HastyOperator;
 import dev.gamut.simulation.workload.operator.MigratedTableWorkload;
 import dev.gamut.simulation.workload.operator.NodeOperator;
@@ -62,6 +64,8 @@ final class FeatureWorkloads implements BasicWorkload.Features {
   /// Null until the first client has started.
   private @Nullable ContractTables contract;
 
+  private @Nullable ForcedRebuilder forcedRebuilds;
+
   /// @param table of the load
   FeatureWorkloads(
       SimulatedWorld world, RunParameters shape, TableSpec table, WorkloadRecorders records) {
@@ -92,6 +96,13 @@ final class FeatureWorkloads implements BasicWorkload.Features {
     return contract == null ? null : contract.check();
   }
 
+  /// Receives a line of a node's log.
+  void logged(NodeId node, String line) {
+    if (forcedRebuilds != null) {
+      forcedRebuilds.logged(node, line);
+    }
+  }
+
   @Override
   public boolean areTablesCreated() {
     return contract != null && contract.areCreated();
@@ -102,6 +113,7 @@ final class FeatureWorkloads implements BasicWorkload.Features {
     ContractTables tables = new ContractTables(seat, shape, records.limits());
     contract = tables;
     tables.start(addresses, faultyNanos);
+    forcedRebuilds = new ForcedRebuilder(seat, shape.damagedDisks(world.seed()));
     beginInSites(seat, addresses);
     if (shape.isMoving()) {
       new Operator.Mover(seat, records.mayLose(), world.entropy("moves")).begin();

@@ -52,6 +52,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -88,6 +89,8 @@ public final class SimulatedCluster implements WorkloadRecorders.Machines {
 
   /// Whose disks a scenario replaces, whatever is drawn.
   private final Set<SimulatedMachine> replaced = new HashSet<>();
+
+  private BiConsumer<NodeId, String> logListener = (_, _) -> {};
 
   /// @param writes hears of what is written to leaderless tables
   public SimulatedCluster(
@@ -254,9 +257,15 @@ public final class SimulatedCluster implements WorkloadRecorders.Machines {
     return damage.mayDamage(machine) || replaced.contains(machine);
   }
 
+  /// Sets the listener for the log lines of all nodes.
+  void onLog(BiConsumer<NodeId, String> listener) {
+    logListener = listener;
+  }
+
   private void told(NodeId self, String what) {
     world.note(self + ": " + what);
     NodeChecks.logged(world, what);
+    logListener.accept(self, what);
     world.network().steps().logged(machine(self), what);
     if (what.startsWith("serving")) {
       startup.hasServed(self);
