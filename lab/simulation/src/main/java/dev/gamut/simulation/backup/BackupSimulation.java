@@ -343,6 +343,7 @@ public final class BackupSimulation implements Simulation, SimulatedServerCluste
     nemesis.start();
     long endNanos = world.nowNanos() + random.between(3, 7) * SECOND;
     world.at(endNanos, nemesis::heal);
+    operator.expectHealingIn(endNanos - world.nowNanos());
     disturb();
     for (int i = 0; i < 2; i++) {
       world.runFor(random.below(2 * SECOND));

@@ -35,6 +35,9 @@ final class BackupTableOperator {
   static final Flag FLAG = Flag.on("saved");
   private static final String UNDONE = "-before-undo";
 
+  /// How long guarantee 24 exempts an unreachable node after it reconnects.
+  private static final long EXEMPTION_MILLIS = 10_000;
+
   private final SimulatedWorld world;
   private final RandomSource random;
   private final SimulatedCommandRunner commands;
@@ -42,6 +45,7 @@ final class BackupTableOperator {
   private final Supplier<Catalog> latest;
   private int names;
   private int restores;
+  private long healingMillis;
 
   BackupTableOperator(
       SimulatedWorld world,
@@ -75,9 +79,18 @@ final class BackupTableOperator {
     }
 
     void finish() {
-      removed.forEach(each -> each.possibleUntil = world.wallMillis());
+      for (Binding each : removed) {
+        each.possibleUntil = world.wallMillis();
+        each.exempt = commands.unreachable();
+        each.exemptUntil = Math.max(world.wallMillis(), healingMillis) + EXEMPTION_MILLIS;
+      }
       added.forEach(each -> each.certainFrom = world.wallMillis());
     }
+  }
+
+  /// Announces when the current faults end.
+  void expectHealingIn(long nanos) {
+    healingMillis = world.wallMillis() + nanos / 1_000_000;
   }
 
   int restores() {

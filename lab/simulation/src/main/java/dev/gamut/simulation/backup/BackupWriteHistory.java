@@ -1,6 +1,7 @@
 package dev.gamut.simulation.backup;
 
 import dev.gamut.backup.item.ValueWithExpiry;
+import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
@@ -39,9 +40,22 @@ final class BackupWriteHistory {
     long certainUntil = Long.MAX_VALUE;
     long possibleUntil = Long.MAX_VALUE;
 
+    /// The nodes that the removal of the name listed as unreachable. Guarantee 24 lets them use the
+    /// name until `exemptUntil`.
+    List<NodeId> exempt = List.of();
+
+    long exemptUntil;
+
     private Binding(String name, BackupTableModel table) {
       this.name = name;
       this.table = table;
+    }
+
+    private boolean isExemptFor(RecordedWrite write) {
+      return name.equals(write.table)
+          && possibleFrom <= write.returnedMillis
+          && write.startMillis <= exemptUntil
+          && (write.servedBy == null ? !exempt.isEmpty() : exempt.contains(write.servedBy));
     }
   }
 
@@ -97,7 +111,11 @@ final class BackupWriteHistory {
   }
 
   private List<BackupTableModel> targets(RecordedWrite write) {
-    return tablesNamed(write.table, new Period(write.startMillis, write.returnedMillis));
+    return Stream.concat(
+            tablesNamed(write.table, new Period(write.startMillis, write.returnedMillis)).stream(),
+            bindings.stream().filter(each -> each.isExemptFor(write)).map(each -> each.table))
+        .distinct()
+        .toList();
   }
 
   /// Returns a fencing token that the table with a name had accepted or inherited before a period,

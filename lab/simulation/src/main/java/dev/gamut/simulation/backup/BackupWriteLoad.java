@@ -12,6 +12,7 @@ import dev.gamut.model.Context;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.Receipt;
 import dev.gamut.model.Value;
 import java.util.HashMap;
 import java.util.Map;
@@ -52,7 +53,9 @@ final class BackupWriteLoad {
     history.writes.add(write);
     Reply reply = client.ask(call);
     write.returnedMillis = client.platform().millis();
-    if (reply instanceof Reply.Written(Outcome outcome, _) && outcome.written() != null) {
+    if (reply instanceof Reply.Written(Outcome outcome, Receipt receipt)
+        && outcome.written() != null) {
+      write.servedBy = receipt == null ? null : receipt.servedBy();
       write.acknowledgedMillis = write.returnedMillis;
       acknowledged++;
     } else if (!(reply instanceof Reply.Written(Outcome.Unknown _, _))) {

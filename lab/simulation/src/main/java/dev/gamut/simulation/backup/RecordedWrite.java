@@ -1,5 +1,6 @@
 package dev.gamut.simulation.backup;
 
+import dev.gamut.base.NodeId;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
 import java.util.List;
@@ -16,6 +17,9 @@ final class RecordedWrite {
 
   /// The values of the read whose context the write carried.
   List<Value> replaced = List.of();
+
+  /// The node that acknowledged the write; null if none did.
+  @Nullable NodeId servedBy;
 
   long ttlMillis;
   long fencingToken;

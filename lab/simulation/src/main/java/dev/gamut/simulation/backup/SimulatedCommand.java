@@ -4,7 +4,9 @@ import dev.gamut.backup.BackupException;
 import dev.gamut.backup.BackupProgressListener;
 import dev.gamut.backup.restore.RestoreCalls;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
+import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.CallExceptionPolicy;
 import dev.gamut.client.core.ClientConfig;
@@ -16,10 +18,13 @@ import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
+import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.MigrationRequest;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A process that uses the cluster and the repository. It can be killed or paused at any request.
@@ -30,6 +35,7 @@ final class SimulatedCommand implements ClusterClient, BackupProgressListener {
   private final SimulatedWorld world;
   private final ClientCore core;
   private final double interruptionRate;
+  private Consumer<List<NodeId>> unreachable = _ -> {};
 
   /// Blocking work, which may fail while faults are injected.
   interface Work {
@@ -132,7 +138,20 @@ final class SimulatedCommand implements ClusterClient, BackupProgressListener {
 
   @Override
   public Reply ask(Call call) {
-    return submit(call).join();
+    if (!(call instanceof Call.Change(CatalogChange change, long nanos) && change.removesName())) {
+      return submit(call).join();
+    }
+    Reply reply = submit(new AdminCall(change, false, nanos)).join();
+    if (reply instanceof Reply.Confirmed confirmed) {
+      unreachable.accept(confirmed.unreachable());
+      return confirmed.withoutNodes();
+    }
+    return reply;
+  }
+
+  /// Sets the receiver of the nodes that a drop, rename or restore lists as unreachable.
+  void onUnreachable(Consumer<List<NodeId>> listener) {
+    unreachable = listener;
   }
 
   @Override
