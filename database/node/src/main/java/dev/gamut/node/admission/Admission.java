@@ -320,12 +320,17 @@ public final class Admission {
     /// updated, because background work would dominate the measurement.
     private static final double WORKING_MIN = 0.25;
 
+    /// A high estimate is discarded after this long without a measurement. It may stem from a
+    /// slowdown that is over, and would make an idle loop reject bursts.
+    private static final double ESTIMATE_SECONDS_MAX = 5;
+
     private static final double SMOOTHING = 0.1;
     private static final double FIRST_WORK_SECONDS = 100e-6;
 
     private double smoothed;
     private double perSecond;
     private double workSeconds = FIRST_WORK_SECONDS;
+    private double unmeasuredSeconds;
 
     /// Updates the estimates with one load sample, in which the loop served `served` requests in
     /// `seconds`.
@@ -338,6 +343,10 @@ public final class Admission {
       perSecond = Math.max(smoothed, perSecond - fall);
       if (served > 0 && working > WORKING_MIN) {
         workSeconds += SMOOTHING * (working / now - workSeconds);
+      }
+      unmeasuredSeconds = working > WORKING_MIN ? 0 : unmeasuredSeconds + seconds;
+      if (unmeasuredSeconds > ESTIMATE_SECONDS_MAX) {
+        workSeconds = Math.min(workSeconds, FIRST_WORK_SECONDS);
       }
     }
 

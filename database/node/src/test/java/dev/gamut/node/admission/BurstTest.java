@@ -56,6 +56,16 @@ final class BurstTest {
     assertEquals(0, send(Limits.BATCH_COUNT_MAX, 2_000));
   }
 
+  /// Requests with such a short timeout are never queued.
+  @Test
+  void aLoopThatHasBeenIdleForgetsItsSlowRequests() {
+    for (int second = 0; second < 10; second++) {
+      nowNanos += 1_000 * MILLI;
+      admission.adjust(nowNanos, LoopLoad.NONE);
+    }
+    assertEquals(0, send(500, 500));
+  }
+
   /// Returns the number of rejected requests.
   private int send(int count, int timeoutMillis) {
     Envelope request =
