@@ -20,6 +20,7 @@ import dev.gamut.model.Quorums;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
 import java.util.List;
@@ -60,6 +61,36 @@ final class SkewedDuplicateTest {
     assertEquals("new", sites.read("t", "k"));
   }
 
+  /// The response to the first attempt arrives after the client has sent a second one.
+  @ParameterizedTest
+  @CsvSource({"false, false, 200", "false, false, 300", "true, false, 200", "false, true, 200"})
+  void theNextWriteWinsAgainstALaterAttempt(
+      boolean deletes, boolean isMultiLeader, long delayMillis) {
+    Quorums quorums = new Quorums(1, 1, false, ConflictPolicy.LAST_WRITER_WINS);
+    TableSpec table =
+        isMultiLeader
+            ? TableSpec.multiLeader("t").withReplicas(1)
+            : TableSpec.leaderless("t").withReplicas(3);
+    sites.create(table.withPartitions(1).with(quorums));
+    NodeId near = sites.nodes().getFirst();
+    SimulatedApplicationClient client = impatientClientNear(near);
+    SimulatedApplicationClient pinned = sites.clientOf(near);
+    write(pinned, put("first", session));
+    sites.nodes().forEach(node -> sites.machine(node).setClock((node.value() - 2) * 190L));
+    sites.world.runFor(21 * SECOND);
+    write(client, put("first", session));
+
+    NetworkPartition cut = sites.cutFromPeers(near);
+    sites.world.runFor(5 * SECOND);
+    delayResponses(near, client, delayMillis);
+    write(client, old(deletes, session));
+    write(pinned, put("new", session));
+    sites.world.runFor(8 * SECOND);
+    sites.heal(cut);
+
+    assertEquals("new", sites.read("t", "k"));
+  }
+
   @Test
   void aRetryDoesNotWaitIfAllNodesRespond() {
     SimulatedApplicationClient client = start();
@@ -68,6 +99,28 @@ final class SkewedDuplicateTest {
       write(client, new Call.Named(put("old", session), ID, AttemptAge.repeated(SECOND / 5)));
     }
     assertTrue(sites.world.nowNanos() - startNanos < SECOND / 10);
+  }
+
+  @Test
+  void aLateResponseDoesNotWaitIfTheLaterAttemptIsAnswered() {
+    start();
+    NodeId near = sites.nodes().getFirst();
+    SimulatedApplicationClient client = impatientClientNear(near);
+    write(client, put("first", session));
+    sites.nodes().forEach(node -> delayResponses(node, client, 200));
+    long startNanos = sites.world.nowNanos();
+    write(client, put("old", session));
+    assertTrue(sites.world.nowNanos() - startNanos < SECOND / 2);
+  }
+
+  private SimulatedApplicationClient impatientClientNear(NodeId node) {
+    ClientConfig config = ClientConfig.of(List.of(node + ":1")).withSite(node + ":1");
+    return sites.newClient(config.withAttemptTimeoutNanos(SECOND / 5));
+  }
+
+  private void delayResponses(NodeId node, SimulatedApplicationClient client, long millis) {
+    LinkProfile slow = LinkProfile.remote(millis * 1_000_000);
+    sites.world.network().profile(sites.machine(node), client.machine(), slow);
   }
 
   private SimulatedApplicationClient start() {

@@ -170,7 +170,7 @@ public final class ClientErrorMessages {
                   ? "no node returned the catalog in time"
                   : "no node returned the catalog: " + catalogTrouble;
           case CLIENT_ID -> "writes need a client ID, and no node granted one in time";
-          case ANSWER, RETRY, DONE ->
+          case ANSWER, RETRY, HELD, DONE ->
               pending.lastError.isEmpty() ? "no response arrived in time" : pending.lastError;
         };
     String ofSession = Result.Refused.BEHIND_SESSION.message();

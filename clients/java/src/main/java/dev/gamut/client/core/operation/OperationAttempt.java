@@ -63,6 +63,9 @@ final class OperationAttempt extends ChannelRequest {
   /// Whether the node rejected this attempt for a reason that may not apply to another replica.
   boolean wasUnableToServe;
 
+  /// Whether the node rejected this attempt, and so certainly did not execute it.
+  boolean wasRejected;
+
   /// The operation ID with which this attempt was sent.
   WriteName name = WriteName.NONE;
 

@@ -31,6 +31,8 @@ public final class PendingOperation extends CatalogWaiter {
     ANSWER,
     /// The operation is backing off until the time of its next attempt.
     RETRY,
+    /// The write has succeeded, and its response is withheld; see [HeldResponse].
+    HELD,
     DONE
   }
 
@@ -67,6 +69,9 @@ public final class PendingOperation extends CatalogWaiter {
   @Nullable RequestChannel node;
 
   @Nullable OperationAttempt latest;
+
+  /// The withheld response; null unless the state is `HELD`.
+  @Nullable HeldResponse held;
 
   /// The replicas to which the caller has confined all attempts; null for any.
   public @Nullable SiteScope scope;

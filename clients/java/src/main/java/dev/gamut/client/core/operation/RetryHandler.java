@@ -60,6 +60,14 @@ final class RetryHandler {
     if (pending.isDone()) {
       return;
     }
+    attempt.wasRejected = answer.result() instanceof Result.Refused;
+    HeldResponse held = pending.held;
+    if (held != null) {
+      boolean isApplied = HeldResponse.isApplied(answer.result());
+      settleOrHold(
+          isApplied && attempt == pending.latest ? new HeldResponse(attempt, answer) : held);
+      return;
+    }
     if (attempt.route != null && attempt.earlier == null && LOST_RESPONSE.isTaken()) {
       lost(attempt, "the response was lost");
       return;
@@ -84,7 +92,7 @@ final class RetryHandler {
       return;
     }
     switch (verdict) {
-      case SETTLED -> settled(attempt, answer);
+      case SETTLED -> settleOrHold(new HeldResponse(attempt, answer));
       case FAILED -> {
         boolean mayBeRenamed = mayUsePreviousName(attempt, result);
         if (mayBeRenamed && !isCurrent(attempt)) {
@@ -128,6 +136,25 @@ final class RetryHandler {
         && attempt.route != null
         && attempt.route.descriptor() != null
         && attempt.route.epoch() == 0;
+  }
+
+  /// Completes an operation, unless its response must wait. No attempt is sent during that wait.
+  void settleOrHold(HeldResponse held) {
+    PendingOperation pending = held.attempt().pending;
+    long now = dispatcher.now();
+    long releaseNanos = held.releaseNanos(now);
+    if (releaseNanos == now) {
+      settled(held.attempt(), held.response());
+      return;
+    }
+    for (OperationAttempt each = pending.latest; each != null; each = each.earlier) {
+      if (each.isWaiting()) {
+        each.peer.abandon(each);
+      }
+    }
+    pending.held = held;
+    pending.state = State.HELD;
+    dispatcher.waitUntil(pending, releaseNanos);
   }
 
   private void settled(OperationAttempt attempt, Response answer) {

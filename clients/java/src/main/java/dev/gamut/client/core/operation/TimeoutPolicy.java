@@ -1,5 +1,7 @@
 package dev.gamut.client.core.operation;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
@@ -73,6 +75,7 @@ final class TimeoutPolicy {
     switch (pending.state) {
       case RETRY -> retry(pending, nowNanos);
       case ANSWER -> checkAttempt(pending, nowNanos);
+      case HELD -> dispatcher.retries().settleOrHold(requireNonNull(pending.held));
       case CATALOG, CLIENT_ID, DONE -> dispatcher.waitUntil(pending, pending.deadlineNanos);
     }
   }
