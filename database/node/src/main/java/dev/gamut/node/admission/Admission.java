@@ -341,11 +341,11 @@ public final class Admission {
       smoothed += seconds / (seconds + SMOOTHING_SECONDS) * (now - smoothed);
       double fall = Math.min(1, seconds / PEAK_SECONDS) * (perSecond - smoothed);
       perSecond = Math.max(smoothed, perSecond - fall);
+      unmeasuredSeconds += seconds;
       if (served > 0 && working > WORKING_MIN) {
         workSeconds += SMOOTHING * (working / now - workSeconds);
-      }
-      unmeasuredSeconds = working > WORKING_MIN ? 0 : unmeasuredSeconds + seconds;
-      if (unmeasuredSeconds > ESTIMATE_SECONDS_MAX) {
+        unmeasuredSeconds = 0;
+      } else if (unmeasuredSeconds > ESTIMATE_SECONDS_MAX) {
         workSeconds = Math.min(workSeconds, FIRST_WORK_SECONDS);
       }
     }

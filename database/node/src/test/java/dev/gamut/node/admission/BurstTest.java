@@ -57,11 +57,12 @@ final class BurstTest {
   }
 
   /// Requests with such a short timeout are never queued.
-  @Test
-  void aLoopThatHasBeenIdleForgetsItsSlowRequests() {
+  @ParameterizedTest
+  @ValueSource(doubles = {0, 0.3})
+  void aLoopWithoutRequestsForgetsItsSlowOnes(double backgroundWork) {
     for (int second = 0; second < 10; second++) {
       nowNanos += 1_000 * MILLI;
-      admission.adjust(nowNanos, LoopLoad.NONE);
+      admission.adjust(nowNanos, new LoopLoad(backgroundWork, 0, 0, 0, 0));
     }
     assertEquals(0, send(500, 500));
   }
