@@ -76,19 +76,37 @@ final class SkewedDuplicateTest {
     SimulatedApplicationClient client = impatientClientNear(near);
     SimulatedApplicationClient pinned = sites.clientOf(near);
     write(pinned, put("first", session));
-    sites.nodes().forEach(node -> sites.machine(node).setClock((node.value() - 2) * 190L));
-    sites.world.runFor(21 * SECOND);
+    skewClocks();
     write(client, put("first", session));
 
     NetworkPartition cut = sites.cutFromPeers(near);
     sites.world.runFor(5 * SECOND);
-    delayResponses(near, client, delayMillis);
+    delay(sites.machine(near), client.machine(), delayMillis);
     write(client, old(deletes, session));
-    write(pinned, put("new", session));
-    sites.world.runFor(8 * SECOND);
-    sites.heal(cut);
+    assertNextWriteWins(pinned, cut);
+  }
 
-    assertEquals("new", sites.read("t", "k"));
+  /// The second attempt reaches an isolated node, and the third finds the copy of the first.
+  @ParameterizedTest
+  @CsvSource({"1200, 100, 100", "800, 50, 140"})
+  void theNextWriteWinsAgainstTheSecondOfThreeAttempts(long first, long second, long requests) {
+    Quorums quorums = new Quorums(1, 1, false, ConflictPolicy.LAST_WRITER_WINS);
+    sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(quorums));
+    List<NodeId> nodes = sites.nodes();
+    SimulatedApplicationClient client = sites.clientNear(nodes.getFirst());
+    SimulatedApplicationClient pinned = sites.clientOf(nodes.getFirst());
+    write(pinned, put("first", session));
+    skewClocks();
+    write(client, put("first", session));
+
+    NetworkPartition cut = sites.cutFromPeers(nodes.getLast());
+    sites.world.runFor(5 * SECOND);
+    delay(sites.machine(nodes.get(0)), client.machine(), first);
+    delay(sites.machine(nodes.get(1)), client.machine(), second);
+    delay(client.machine(), sites.machine(nodes.get(1)), requests);
+    delay(client.machine(), sites.machine(nodes.get(2)), second);
+    write(client, put("old", session));
+    assertNextWriteWins(pinned, cut);
   }
 
   @Test
@@ -107,7 +125,7 @@ final class SkewedDuplicateTest {
     NodeId near = sites.nodes().getFirst();
     SimulatedApplicationClient client = impatientClientNear(near);
     write(client, put("first", session));
-    sites.nodes().forEach(node -> delayResponses(node, client, 200));
+    sites.nodes().forEach(node -> delay(sites.machine(node), client.machine(), 200));
     long startNanos = sites.world.nowNanos();
     write(client, put("old", session));
     assertTrue(sites.world.nowNanos() - startNanos < SECOND / 2);
@@ -118,9 +136,22 @@ final class SkewedDuplicateTest {
     return sites.newClient(config.withAttemptTimeoutNanos(SECOND / 5));
   }
 
-  private void delayResponses(NodeId node, SimulatedApplicationClient client, long millis) {
-    LinkProfile slow = LinkProfile.remote(millis * 1_000_000);
-    sites.world.network().profile(sites.machine(node), client.machine(), slow);
+  /// Makes the first node's clock slow, and the last one's fast.
+  private void skewClocks() {
+    sites.nodes().forEach(node -> sites.machine(node).setClock((node.value() - 2) * 190L));
+    sites.world.runFor(21 * SECOND);
+  }
+
+  private void delay(SimulatedMachine from, SimulatedMachine to, long millis) {
+    LinkProfile slow = new LinkProfile(millis * 1_000_000, 0, 1L << 30, 1L << 26);
+    sites.world.network().profile(from, to, slow);
+  }
+
+  private void assertNextWriteWins(SimulatedApplicationClient client, NetworkPartition cut) {
+    write(client, put("new", session));
+    sites.world.runFor(8 * SECOND);
+    sites.heal(cut);
+    assertEquals("new", sites.read("t", "k"));
   }
 
   private SimulatedApplicationClient start() {

@@ -18,7 +18,14 @@ record HeldResponse(OperationAttempt attempt, Response response) {
   /// after which they reject a retry (150 ms each).
   private static final long WAIT_NANOS = 1_000_000_000L;
 
-  static boolean isApplied(Result result) {
+  /// Returns the response to report after another attempt has been answered.
+  HeldResponse after(OperationAttempt other, Response answer) {
+    return other == attempt.pending.latest && isApplied(answer.result())
+        ? new HeldResponse(other, answer)
+        : this;
+  }
+
+  private static boolean isApplied(Result result) {
     return result instanceof Result.Written written && written.outcome() instanceof Outcome.Applied;
   }
 

@@ -38,6 +38,7 @@ public final class OutcomeTracker {
   private final boolean changes;
   private int outstanding;
   private @Nullable Cause lost;
+  private boolean isWithheld;
 
   OutcomeTracker(Operation operation) {
     this.operation = operation;
@@ -53,6 +54,11 @@ public final class OutcomeTracker {
     outstanding++;
   }
 
+  /// Records that an attempt was applied, although the caller has not been told.
+  void withheld() {
+    isWithheld = true;
+  }
+
   /// Returns the number of attempts in flight.
   int outstanding() {
     return outstanding;
@@ -60,7 +66,7 @@ public final class OutcomeTracker {
 
   /// Returns whether no attempt can have been applied, so that a failure may be reported.
   boolean isCertain() {
-    return !changes || (lost == null && outstanding == 0);
+    return !changes || (lost == null && outstanding == 0 && !isWithheld);
   }
 
   /// Returns whether an attempt has ended without a definite result.

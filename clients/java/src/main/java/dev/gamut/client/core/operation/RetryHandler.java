@@ -61,11 +61,8 @@ final class RetryHandler {
       return;
     }
     attempt.wasRejected = answer.result() instanceof Result.Refused;
-    HeldResponse held = pending.held;
-    if (held != null) {
-      boolean isApplied = HeldResponse.isApplied(answer.result());
-      settleOrHold(
-          isApplied && attempt == pending.latest ? new HeldResponse(attempt, answer) : held);
+    if (pending.held != null) {
+      settleOrHold(pending.held.after(attempt, answer));
       return;
     }
     if (attempt.route != null && attempt.earlier == null && LOST_RESPONSE.isTaken()) {
@@ -153,6 +150,7 @@ final class RetryHandler {
       }
     }
     pending.held = held;
+    pending.outcome.withheld();
     pending.state = State.HELD;
     dispatcher.waitUntil(pending, releaseNanos);
   }

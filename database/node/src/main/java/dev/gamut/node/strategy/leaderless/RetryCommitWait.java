@@ -74,12 +74,10 @@ final class RetryCommitWait implements DelegatingCall, PartitionPolls.Poll {
   }
 
   /// Returns how much longer the acknowledgment must wait until the maximum clock skew has passed.
-  /// If the write was applied earlier, the time since then counts toward the wait. That time is
-  /// reduced by the skew, because it is derived from another node's timestamp.
+  /// The age of a copy that the retry has found does not count, because an unreachable node may
+  /// have executed a more recent attempt.
   private long remainingNanos() {
-    long skewNanos = host.withRoundTrips(SKEW_NANOS, 1);
-    long ageNanos = Math.max(0, host.wallMillis() - written.time().millis()) * MILLI;
-    return skewNanos - Math.max(host.monotonicNanos() - arrivedNanos(), ageNanos - skewNanos);
+    return host.withRoundTrips(SKEW_NANOS, 1) - (host.monotonicNanos() - arrivedNanos());
   }
 
   private boolean isLatest() {
