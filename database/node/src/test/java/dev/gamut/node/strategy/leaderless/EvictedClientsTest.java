@@ -66,6 +66,13 @@ final class EvictedClientsTest {
     assertTrue(second.isUntracked(new WriteName(1, 3)));
   }
 
+  /// A migration's source table can know a client that has no applied write.
+  @Test
+  void aClientWithoutNumbersIsNotTracked() {
+    ClientSequences sequences = new LoneHome(LoneHome.table(3, 2)).machine.sequences();
+    assertNull(sequences.recordOf(Map.of(1L, new UsedWriteNumbers(SequenceWindow.EMPTY, 1))));
+  }
+
   private static long send(ClientSequences from, long after, ClientSequences to, int bytesMax) {
     Map<Long, UsedWriteNumbers> page = new TreeMap<>();
     long last = from.changedAfter(after, false, 4_096, page);

@@ -446,7 +446,8 @@ public final class ClientSequences implements WriteNumbers {
     Numbers known = clients.get(client);
     Numbers expired = clients.get(EXPIRED);
     return known == null
-        ? expired == null || used.millis() > expired.all.highest()
+        ? !used.window().equals(SequenceWindow.EMPTY)
+            && (expired == null || used.millis() > expired.all.highest())
         : !known.all.containsAll(used.window())
             || (client != EXPIRED && used.millis() < known.millis - EVICTION_INTERVAL_MILLIS.get());
   }
