@@ -100,30 +100,64 @@ final class JacksonExactNumbers {
 
     @Override
     public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) {
-      requireWhole(parser);
-      if (!parser.hasToken(JsonToken.START_ARRAY)) {
+      if (!parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT)
+          && !parser.hasToken(JsonToken.START_ARRAY)) {
         return super.deserialize(parser, context);
       }
-      JsonParser elements =
-          new JsonParserDelegate(parser) {
-            @Override
-            public JsonToken nextToken() {
-              JsonToken token = super.nextToken();
-              requireWhole(parser);
-              return token;
-            }
-          };
-      return super.deserialize(elements, context);
+      IntegerParser integers = new IntegerParser(parser, handledType());
+      integers.requireWhole();
+      return super.deserialize(integers, context);
+    }
+  }
+
+  /// Rejects numbers with a fraction, and converts others without rounding them to a `double`.
+  private static final class IntegerParser extends JsonParserDelegate {
+    private final Class<?> type;
+
+    IntegerParser(JsonParser parser, Class<?> type) {
+      super(parser);
+      this.type = type;
     }
 
-    private void requireWhole(JsonParser parser) {
-      if (parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT)
-          && parser.getDecimalValue().stripTrailingZeros().scale() > 0) {
-        throw MismatchedInputException.from(
-            parser,
-            handledType(),
-            parser.getString() + " is not an integer; declare the field as a BigDecimal");
+    @Override
+    public JsonToken nextToken() {
+      JsonToken token = super.nextToken();
+      requireWhole();
+      return token;
+    }
+
+    @Override
+    public long getValueAsLong() {
+      if (!hasToken(JsonToken.VALUE_NUMBER_FLOAT)) {
+        return super.getValueAsLong();
       }
+      try {
+        return getDecimalValue().longValueExact();
+      } catch (ArithmeticException e) {
+        throw mismatch("is out of range");
+      }
+    }
+
+    @Override
+    public BigInteger getBigIntegerValue() {
+      if (!hasToken(JsonToken.VALUE_NUMBER_FLOAT)) {
+        return super.getBigIntegerValue();
+      }
+      BigDecimal number = getDecimalValue();
+      streamReadConstraints().validateBigIntegerScale(number.scale());
+      return number.toBigInteger();
+    }
+
+    void requireWhole() {
+      if (hasToken(JsonToken.VALUE_NUMBER_FLOAT)
+          && getDecimalValue().stripTrailingZeros().scale() > 0) {
+        throw mismatch("is not an integer");
+      }
+    }
+
+    private MismatchedInputException mismatch(String problem) {
+      return MismatchedInputException.from(
+          this, type, getString() + " " + problem + "; declare the field as a BigDecimal");
     }
   }
 

@@ -96,8 +96,22 @@ final class CodecTest {
         assertThrows(
             CodecException.class, () -> rewritten(Codec.json(Point.class), "{\"x\":999.99}"));
     assertTrue(thrown.toString().contains("999.99 is not an integer"), thrown.toString());
-    assertEquals("9007199254740993", rewritten(Codec.json(long.class), "9007199254740993.0"));
     assertThrows(CodecException.class, () -> rewritten(Codec.json(int.class), "3e9"));
+  }
+
+  @Test
+  void aLargeIntegerWithADecimalPointIsNotRounded() {
+    for (Class<?> type :
+        List.of(long.class, Long.class, AtomicLong.class, OptionalLong.class, BigInteger.class)) {
+      for (long number : List.of(9007199254740993L, Long.MAX_VALUE, Long.MIN_VALUE + 1)) {
+        assertEquals("" + number, rewritten(Codec.json(type), number + ".0"), type.getName());
+        Codec<?> array = Codec.json(type.arrayType());
+        assertEquals("[" + number + "]", rewritten(array, "[" + number + ".0]"), type.getName());
+      }
+    }
+    for (String beyond : List.of("9223372036854775808.0", "-9223372036854775809.0", "1e999999")) {
+      assertThrows(CodecException.class, () -> rewritten(Codec.json(long.class), beyond), beyond);
+    }
   }
 
   @Test
