@@ -6,12 +6,21 @@ from datetime import UTC, date, datetime
 from decimal import Decimal
 from enum import Enum, IntEnum
 from threading import Event, Timer
-from typing import Any, Final, Generic, Literal, NamedTuple, NotRequired, TypedDict, TypeVar
+from typing import (
+    Any,
+    Final,
+    Generic,
+    Literal,
+    NamedTuple,
+    NotRequired,
+    TypeAliasType,
+    TypedDict,
+    TypeVar,
+)
 from uuid import UUID, uuid4
 
 import pydantic
 import pytest
-from typing_extensions import TypeAliasType
 
 from gamutdb import Change, ChangeEvent, Client, _json, _models, connect
 
@@ -60,7 +69,7 @@ class Ticket:
 
 
 @dataclass
-class Box(Generic[T]):
+class Box(Generic[T]):  # noqa: UP046 Models can use the older syntax.
     first: T
     rest: list[T]
 

@@ -15,7 +15,7 @@ from contextlib import AbstractAsyncContextManager, closing, nullcontext, suppre
 from functools import partial
 from math import inf
 from time import monotonic
-from typing import Any, Generic, Literal, Self, TypeVar, Unpack, overload
+from typing import Any, Literal, Self, Unpack, overload
 
 from . import _bypass, _catalog
 from ._catalog import Duplicate, Index, TableInfo
@@ -51,11 +51,8 @@ from ._values import (
     TransactionQueryOptions,
     TransactionScanOptions,
     Ttl,
-    V,
     WriteOptions,
 )
-
-T = TypeVar("T")
 
 _HANDLER_GRACE_SECONDS = 5
 
@@ -63,7 +60,7 @@ _HANDLER_GRACE_SECONDS = 5
 _cleanups: set[asyncio.Task[None]] = set()
 
 
-def connect_async(*addresses: str, **options: Unpack[ConnectOptions]) -> "AsyncClient":
+def connect_async(*addresses: str, **options: Unpack[ConnectOptions]) -> AsyncClient:
     """Returns a client that fails over between nodes, given as `HOST:PORT` of their HTTP ports.
 
     Connections are opened on demand, so the first call reports an unreachable cluster.
@@ -111,10 +108,10 @@ class AsyncClient(BaseClient):
         self._loop: asyncio.AbstractEventLoop | None = None
 
     @overload
-    def table(self, name: str) -> "AsyncTable": ...
+    def table(self, name: str) -> AsyncTable: ...
     @overload
-    def table(self, name: str, *, model: type[T]) -> "AsyncTable[T]": ...
-    def table(self, name: str, *, model: type | None = None) -> "AsyncTable":
+    def table[T](self, name: str, *, model: type[T]) -> AsyncTable[T]: ...
+    def table(self, name: str, *, model: type | None = None) -> AsyncTable:
         """Returns a handle for a table, without checking that it exists.
 
         With `model`, a dataclass or Pydantic model, the handle returns values of that type.
@@ -123,7 +120,7 @@ class AsyncClient(BaseClient):
 
     async def create_table(
         self, name: str, *, exist_ok: bool = False, **options: Any
-    ) -> "AsyncTable":
+    ) -> AsyncTable:
         """Creates a table with options of `gamut table create`, such as `strategy="leaderless"`.
 
         With `exist_ok`, an existing table is returned unchanged, and a warning is logged if it
@@ -153,7 +150,7 @@ class AsyncClient(BaseClient):
         _bypass.check(self._cluster)
         return await self._run(read_all(self._cluster, self._session, items))
 
-    def consumer(self, name: str, *, start: str = "start", lease: float = 10) -> "AsyncConsumer":
+    def consumer(self, name: str, *, start: str = "start", lease: float = 10) -> AsyncConsumer:
         """Returns a member of the consumer group with this name.
 
         Without a saved position, it starts at `start`: `"start"`, `"now"` or a position. Other
@@ -161,11 +158,11 @@ class AsyncClient(BaseClient):
         """
         return AsyncConsumer(self, name, start, lease)
 
-    def session(self, token: str | None = None) -> "AsyncClient":
+    def session(self, token: str | None = None) -> AsyncClient:
         """Returns a view of this client whose calls read their own writes on any node."""
         return AsyncClient(self._cluster, self._pool, Session(token or "new"), self._leases)
 
-    async def transaction(self, body: Callable[["AsyncTransaction"], Awaitable[T]]) -> T:
+    async def transaction[T](self, body: Callable[[AsyncTransaction], Awaitable[T]]) -> T:
         """Runs `body` in a serializable transaction, and returns its result.
 
         After a conflict, `body` runs again, so it should have no other side effects.
@@ -198,7 +195,7 @@ class AsyncClient(BaseClient):
 
     def lock(
         self, name: str, *, lease: float = 10, wait: float = 60, owner: str | None = None
-    ) -> "AsyncLock":
+    ) -> AsyncLock:
         """Returns a lock for an `async with` statement, which waits up to `wait` seconds for it.
 
         Entering raises `LockHeldError` if the wait times out. A frozen node delays the wait by less
@@ -227,7 +224,7 @@ class AsyncClient(BaseClient):
     async def __aexit__(self, *_: object) -> None:
         await self.close()
 
-    async def _run(self, operation: Operation[T]) -> T:
+    async def _run[T](self, operation: Operation[T]) -> T:
         async with self._turn(), self._pool.calls():
             return await self._run_concurrently(operation)
 
@@ -240,7 +237,7 @@ class AsyncClient(BaseClient):
             self._loop, self._lock = loop, asyncio.Lock()
         return self._lock
 
-    async def _run_concurrently(self, operation: Operation[T]) -> T:
+    async def _run_concurrently[T](self, operation: Operation[T]) -> T:
         result: Response | NoResponse | None = None
         with closing(operation):
             await asyncio.sleep(0)  # A task that is already cancelled must send nothing.
@@ -261,7 +258,7 @@ class AsyncClient(BaseClient):
         return None
 
 
-class AsyncTable(Generic[V]):
+class AsyncTable[V = Any]:
     """A table. A write returns if it was applied, and otherwise raises `RejectedError` or
     `UnknownOutcomeError`."""
 
@@ -484,7 +481,7 @@ class AsyncTransaction(TransactionBuffer):
         self._client = client
 
     @overload
-    async def get(self, table: AsyncTable[T], key: Key) -> Item[T] | None: ...
+    async def get[T](self, table: AsyncTable[T], key: Key) -> Item[T] | None: ...
     @overload
     async def get(self, table: NamedTable | str, key: Key) -> Item | None: ...
     async def get(self, table: NamedTable | str, key: Key) -> Item | None:
@@ -492,7 +489,9 @@ class AsyncTransaction(TransactionBuffer):
         return await self._client._run(self._get(table, key))
 
     @overload
-    async def get_many(self, table: AsyncTable[T], keys: Iterable[Key]) -> list[Item[T] | None]: ...
+    async def get_many[T](
+        self, table: AsyncTable[T], keys: Iterable[Key]
+    ) -> list[Item[T] | None]: ...
     @overload
     async def get_many(self, table: NamedTable | str, keys: Iterable[Key]) -> list[Item | None]: ...
     async def get_many(self, table: NamedTable | str, keys: Iterable[Key]) -> list[Item | None]:
@@ -500,7 +499,7 @@ class AsyncTransaction(TransactionBuffer):
         return await self._client._run(self._get_many(table, keys))
 
     @overload
-    async def scan(
+    async def scan[T](
         self,
         table: AsyncTable[T],
         *,
@@ -531,7 +530,7 @@ class AsyncTransaction(TransactionBuffer):
         return await self._client._run(self._scan(table, limit, options))
 
     @overload
-    async def query(
+    async def query[T](
         self,
         table: AsyncTable[T],
         index: str,
@@ -571,7 +570,7 @@ class AsyncTransaction(TransactionBuffer):
         """
         return await self._client._run(self._delete_range(table, all, options))
 
-    async def _execute(self, body: Callable[["AsyncTransaction"], Awaitable[T]]) -> T:
+    async def _execute[T](self, body: Callable[[AsyncTransaction], Awaitable[T]]) -> T:
         try:
             with _bypass.running(self._cluster, body):
                 return await body(self)
@@ -642,7 +641,7 @@ class AsyncConsumer(BaseConsumer):
         super().__init__(client._cluster, name, start, lease)
         self._client = client
 
-    async def run(
+    async def run[T](
         self,
         table: AsyncTable[T] | str,
         handler: Callable[[ChangeEvent[T]], object],

@@ -43,7 +43,7 @@ class Delivery:
         return change_as_model(self.change, self.model)
 
 
-Reading = Generator[Step | Delivery, Any, None]
+Reading = Generator[Step | Delivery, Any]
 
 
 def _is_transient(error: BaseException) -> bool:
@@ -64,7 +64,7 @@ class BaseConsumer:
     def _restart(self, table: NamedTable | str, position: str) -> Operation[None]:
         return Positions(self._cluster, self._name, name_of(table)).restart(plain(position))
 
-    def _next_run(self, table: NamedTable | str, stop: Stop | None) -> Operation["Run | None"]:
+    def _next_run(self, table: NamedTable | str, stop: Stop | None) -> Operation[Run | None]:
         """Waits until the table can be read. Returns None if the consumer is stopped first."""
         positions = Positions(self._cluster, self._name, name_of(table))
         start, is_reported = self._start, False

@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from math import inf
 from threading import Lock
 from time import monotonic
-from typing import Any, Generic, NoReturn, TypeVar
+from typing import Any, NoReturn
 
 from ._retry import Cluster
 from ._steps import Operation
@@ -20,12 +20,11 @@ from ._steps import Operation
 # The time for which an asyncio iterator delivers elements before it lets timeouts and tasks run.
 _SLICE_SECONDS = 0.001
 
-T = TypeVar("T")
-ReadPage = Callable[[str | None], Operation[tuple[list[T], str | None]]]
+type ReadPage[T] = Callable[[str | None], Operation[tuple[list[T], str | None]]]
 """Returns the elements at a token, which is None at first, and the next token if there is one."""
 
 
-class Cursor(Generic[T]):
+class Cursor[T]:
     """The position of an iteration, and the elements that it has fetched but not delivered."""
 
     def __init__(self, cluster: Cluster, read: ReadPage[T]):
@@ -69,7 +68,7 @@ class Cursor(Generic[T]):
         raise error
 
 
-class BlockingIterator(Generator[T, None, None]):
+class BlockingIterator[T](Generator[T]):
     def __init__(self, cursor: Cursor[T], run: Callable[[Operation[None]], None]):
         self._cursor = cursor
         self._run = run
@@ -96,7 +95,7 @@ def _is_cancelled() -> bool:
     return deadline is not None and deadline() <= task.get_loop().time()
 
 
-class AsyncioIterator(AsyncGenerator[T, None]):
+class AsyncioIterator[T](AsyncGenerator[T]):
     def __init__(self, cursor: Cursor[T], run: Callable[[Operation[None]], Awaitable[None]]):
         self._cursor = cursor
         self._run = run

@@ -4,7 +4,7 @@ import re
 from base64 import b64decode
 from collections.abc import Mapping
 from datetime import UTC, date, datetime
-from typing import Any, TypeVar, overload
+from typing import Any, overload
 from uuid import UUID
 
 Scalar = str | bytes | int | date | datetime | UUID
@@ -15,7 +15,6 @@ KeyPart = Scalar | tuple[Scalar, ...]
 Key = Scalar | tuple[KeyPart, KeyPart]
 """A partition key, or a partition key and a sort key."""
 
-T = TypeVar("T")
 
 _INTEGER_LIMIT = 2**63
 _NEGATIVE_OFFSET = 10**19
@@ -81,7 +80,7 @@ def parse_key(json: Mapping[str, Any]) -> Key:
 
 
 @overload
-def decode_key(part: Key, types: type[T]) -> T: ...
+def decode_key[T](part: Key, types: type[T]) -> T: ...
 @overload
 def decode_key(part: Key, types: tuple[type, ...]) -> tuple[Any, ...]: ...
 def decode_key(part: Key, types: type | tuple[type, ...]) -> Any:
@@ -99,7 +98,7 @@ def decode_key(part: Key, types: type | tuple[type, ...]) -> Any:
     elements = tuple(_ESCAPED.sub(lambda m: bytes([m[1][0] - 2]), each) for each in escaped)
     if rest or not elements or len(elements) != len(types) or encode_part(elements) != data:
         raise ValueError(f"{part!r} is not a tuple of {len(types)} values")
-    return tuple(map(_decode_scalar, elements, types))
+    return tuple(map(_decode_scalar, elements, types, strict=True))
 
 
 def _decode_scalar(data: bytes, kind: type) -> Scalar:

@@ -13,6 +13,7 @@ from typing import (
     Any,
     Final,
     Literal,
+    TypeAliasType,
     TypeVar,
     Union,
     get_args,
@@ -185,7 +186,7 @@ def from_json(value: Any, kind: Any) -> Any:
         return found[0] if found else _checked(value, kind, False)
     if origin is Final and arguments:
         return from_json(value, arguments[0])
-    if type(origin).__name__ == "TypeAliasType":  # The type statement of Python 3.12.
+    if isinstance(origin, TypeAliasType):
         return from_json(value, _substituted(origin.__value__, kind))
     if _is_pydantic(origin):
         return origin.model_validate(value, strict=False)

@@ -89,7 +89,7 @@ class Request:
     """Finds a responsive node, after a wait was interrupted because its node may be frozen."""
     is_strict: bool = False
     """Whether the call ends at its timeout, without waiting for a node's own timeout response."""
-    prepare: Callable[["Request"], None] | None = None
+    prepare: Callable[[Request], None] | None = None
     """Updates the request before each attempt."""
     check: Callable[[Response, bool], GamutError | None] | None = None
     """Finds failures in a successful response, given whether an earlier response was lost."""
@@ -397,7 +397,7 @@ class Cluster:
             body: Any = _json.loads(response.body)
             if body["outcome"] in ("refused", "unknown"):
                 return from_json(body)
-        except (ValueError, KeyError, TypeError):
+        except ValueError, KeyError, TypeError:
             pass  # The response is from a proxy or another program.
         message = f"{address.authority} returned HTTP status {response.status}"
         if response.status >= 500 or response.status in (408, 421, 429):

@@ -6,7 +6,6 @@ yields an `Attempt` or a `Race` to send requests, or a number of seconds to slee
 
 from collections.abc import Generator
 from dataclasses import dataclass
-from typing import TypeVar
 
 from ._config import Address
 from ._responses import Response
@@ -39,6 +38,5 @@ class NoResponse:
     was_sent: bool
 
 
-T = TypeVar("T")
 Step = Attempt | Race | float
-Operation = Generator[Step, Response | NoResponse | None, T]
+type Operation[T] = Generator[Step, Response | NoResponse | None, T]

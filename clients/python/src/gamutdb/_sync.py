@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, closing, nullcontext, suppress
 from math import inf
-from typing import Any, Generic, Literal, Self, TypeVar, Unpack, overload
+from typing import Any, Literal, Self, Unpack, overload
 
 from . import _bypass, _catalog
 from ._catalog import Duplicate, Index, TableInfo
@@ -43,14 +43,11 @@ from ._values import (
     TransactionQueryOptions,
     TransactionScanOptions,
     Ttl,
-    V,
     WriteOptions,
 )
 
-T = TypeVar("T")
 
-
-def connect(*addresses: str, **options: Unpack[ConnectOptions]) -> "Client":
+def connect(*addresses: str, **options: Unpack[ConnectOptions]) -> Client:
     """Returns a client that fails over between nodes, given as `HOST:PORT` of their HTTP ports.
 
     Connections are opened on demand, so the first call reports an unreachable cluster.
@@ -84,17 +81,17 @@ class Client(BaseClient):
         self._turns: dict[int, threading.Lock] = {}
 
     @overload
-    def table(self, name: str) -> "Table": ...
+    def table(self, name: str) -> Table: ...
     @overload
-    def table(self, name: str, *, model: type[T]) -> "Table[T]": ...
-    def table(self, name: str, *, model: type | None = None) -> "Table":
+    def table[T](self, name: str, *, model: type[T]) -> Table[T]: ...
+    def table(self, name: str, *, model: type | None = None) -> Table:
         """Returns a handle for a table, without checking that it exists.
 
         With `model`, a dataclass or Pydantic model, the handle returns values of that type.
         """
         return Table(self, name, model)
 
-    def create_table(self, name: str, *, exist_ok: bool = False, **options: Any) -> "Table":
+    def create_table(self, name: str, *, exist_ok: bool = False, **options: Any) -> Table:
         """Creates a table with options of `gamut table create`, such as `strategy="leaderless"`.
 
         With `exist_ok`, an existing table is returned unchanged, and a warning is logged if it
@@ -124,7 +121,7 @@ class Client(BaseClient):
         _bypass.check(self._cluster)
         return self._run(read_all(self._cluster, self._session, items))
 
-    def consumer(self, name: str, *, start: str = "start", lease: float = 10) -> "Consumer":
+    def consumer(self, name: str, *, start: str = "start", lease: float = 10) -> Consumer:
         """Returns a member of the consumer group with this name.
 
         Without a saved position, it starts at `start`: `"start"`, `"now"` or a position. Other
@@ -132,11 +129,11 @@ class Client(BaseClient):
         """
         return Consumer(self, name, start, lease)
 
-    def session(self, token: str | None = None) -> "Client":
+    def session(self, token: str | None = None) -> Client:
         """Returns a view of this client whose calls read their own writes on any node."""
         return Client(self._cluster, self._pool, Session(token or "new"), self._leases)
 
-    def transaction(self, body: Callable[["Transaction"], T]) -> T:
+    def transaction[T](self, body: Callable[[Transaction], T]) -> T:
         """Runs `body` in a serializable transaction, and returns its result.
 
         After a conflict, `body` runs again, so it should have no other side effects.
@@ -171,7 +168,7 @@ class Client(BaseClient):
 
     def lock(
         self, name: str, *, lease: float = 10, wait: float = 60, owner: str | None = None
-    ) -> "Lock":
+    ) -> Lock:
         """Returns a lock for a `with` statement, which waits up to `wait` seconds for it.
 
         Entering raises `LockHeldError` if the wait times out. A frozen node delays the wait by less
@@ -200,7 +197,7 @@ class Client(BaseClient):
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def _run(self, operation: Operation[T]) -> T:
+    def _run[T](self, operation: Operation[T]) -> T:
         with self._turn():
             return self._run_concurrently(operation)
 
@@ -211,7 +208,7 @@ class Client(BaseClient):
         # A forked child does not have the thread that may hold the parent's lock.
         return self._turns.setdefault(os.getpid(), threading.Lock())
 
-    def _run_concurrently(self, operation: Operation[T]) -> T:
+    def _run_concurrently[T](self, operation: Operation[T]) -> T:
         result: Response | NoResponse | None = None
         with closing(operation):
             while True:
@@ -231,7 +228,7 @@ class Client(BaseClient):
         return None
 
 
-class Table(Generic[V]):
+class Table[V = Any]:
     """A table. A write returns if it was applied, and otherwise raises `RejectedError` or
     `UnknownOutcomeError`."""
 
@@ -452,7 +449,7 @@ class Transaction(TransactionBuffer):
         self._client = client
 
     @overload
-    def get(self, table: Table[T], key: Key) -> Item[T] | None: ...
+    def get[T](self, table: Table[T], key: Key) -> Item[T] | None: ...
     @overload
     def get(self, table: NamedTable | str, key: Key) -> Item | None: ...
     def get(self, table: NamedTable | str, key: Key) -> Item | None:
@@ -460,7 +457,7 @@ class Transaction(TransactionBuffer):
         return self._client._run(self._get(table, key))
 
     @overload
-    def get_many(self, table: Table[T], keys: Iterable[Key]) -> list[Item[T] | None]: ...
+    def get_many[T](self, table: Table[T], keys: Iterable[Key]) -> list[Item[T] | None]: ...
     @overload
     def get_many(self, table: NamedTable | str, keys: Iterable[Key]) -> list[Item | None]: ...
     def get_many(self, table: NamedTable | str, keys: Iterable[Key]) -> list[Item | None]:
@@ -468,7 +465,7 @@ class Transaction(TransactionBuffer):
         return self._client._run(self._get_many(table, keys))
 
     @overload
-    def scan(
+    def scan[T](
         self,
         table: Table[T],
         *,
@@ -499,7 +496,7 @@ class Transaction(TransactionBuffer):
         return self._client._run(self._scan(table, limit, options))
 
     @overload
-    def query(
+    def query[T](
         self,
         table: Table[T],
         index: str,
@@ -539,7 +536,7 @@ class Transaction(TransactionBuffer):
         """
         return self._client._run(self._delete_range(table, all, options))
 
-    def _execute(self, body: Callable[["Transaction"], T]) -> T:
+    def _execute[T](self, body: Callable[[Transaction], T]) -> T:
         try:
             with _bypass.running(self._cluster, body):
                 return body(self)
@@ -613,7 +610,7 @@ class Consumer(BaseConsumer):
         super().__init__(client._cluster, name, start, lease)
         self._client = client
 
-    def run(
+    def run[T](
         self,
         table: Table[T] | str,
         handler: Callable[[ChangeEvent[T]], object],

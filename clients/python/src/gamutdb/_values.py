@@ -6,20 +6,12 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from decimal import Decimal
 from math import ceil, inf
-from typing import TYPE_CHECKING, Any, Generic, Literal, Protocol, TypedDict, TypeVar, overload
+from typing import Any, Literal, Protocol, TypedDict, overload
 
 from . import _models
 from ._errors import SiblingsError
 from ._filters import Field, Filter, filter_json
 from ._keys import Key, KeyPart, parse_key, split_key
-
-if TYPE_CHECKING:
-    import typing_extensions
-
-    V = typing_extensions.TypeVar("V", default=Any)
-    """The type of a table's values: its model, or else anything."""
-else:
-    V = TypeVar("V")
 
 BINARY = (bytes, bytearray, memoryview)
 """The types of values that are stored as bytes."""
@@ -117,7 +109,7 @@ class TransactionQueryOptions(IndexRangeOptions, ResultOptions):
 
 
 @dataclass(frozen=True, slots=True)
-class Sibling(Generic[V]):
+class Sibling[V = Any]:
     """One value of an item: `bytes`, or a decoded JSON document."""
 
     value: V
@@ -157,7 +149,7 @@ class _UnfitSibling(Sibling[Any]):
 
 
 @dataclass(frozen=True, slots=True)
-class Item(Generic[V]):
+class Item[V = Any]:
     """An item with its values. Only leaderless and multi-leader tables have several."""
 
     key: Key
@@ -195,7 +187,7 @@ class Item(Generic[V]):
 
 
 @dataclass(frozen=True, slots=True)
-class Page(Generic[V]):
+class Page[V = Any]:
     """A page of a scan or query. It can be empty although more items follow."""
 
     items: list[Item[V]]
@@ -204,7 +196,7 @@ class Page(Generic[V]):
 
 
 @dataclass(frozen=True, slots=True)
-class Changed(Generic[V]):
+class Changed[V = Any]:
     """The result of a `Change`, or of a write with `returning`."""
 
     version: str
@@ -215,7 +207,7 @@ class Changed(Generic[V]):
 
 
 @dataclass(frozen=True, slots=True)
-class ChangeEvent(Generic[V]):
+class ChangeEvent[V = Any]:
     """A change to one item. `after` is None if the item was deleted or has expired."""
 
     key: Key
@@ -236,7 +228,7 @@ class ChangeEvent(Generic[V]):
 
 
 @dataclass(frozen=True, slots=True)
-class ChangePage(Generic[V]):
+class ChangePage[V = Any]:
     """Changes in feed order. The reader has caught up if there are none."""
 
     changes: list[ChangeEvent[V]]
@@ -258,20 +250,20 @@ class Change:
         *,
         at_least: Number = -inf,
         at_most: Number = inf,
-    ) -> "Change":
+    ) -> Change:
         """Adds to a number. The write is rejected if the result would be out of bounds."""
         return self._then({"add": field, "amount": amount, **bounds(at_least, at_most)})
 
-    def set(self, field: Field, value: Any) -> "Change":
+    def set(self, field: Field, value: Any) -> Change:
         return self._then({"set": field, "value": value})
 
-    def append(self, field: Field, value: Any) -> "Change":
+    def append(self, field: Field, value: Any) -> Change:
         return self._then({"append": field, "value": value})
 
-    def remove(self, field: Field) -> "Change":
+    def remove(self, field: Field) -> Change:
         return self._then({"remove": field})
 
-    def _then(self, step: Mapping[str, Any]) -> "Change":
+    def _then(self, step: Mapping[str, Any]) -> Change:
         return Change((*self.steps, step), self.initial)
 
 

@@ -88,8 +88,8 @@ final class OperationRules {
       expect(missing, "cli/(data|importing)/\\w+.java", "name = \"" + each.command() + "\"");
       expect(missing, "cli/Commands.java", "entry\\(\"" + each.command() + "\"");
       String snakeCase = each.thin().replaceAll("([A-Z])", "_$1");
-      expect(missing, "gamutdb/_sync.py", "(?i)def " + snakeCase + "(ion)?\\(");
-      expect(missing, "gamutdb/_async.py", "(?i)def " + snakeCase + "(ion)?\\(");
+      expect(missing, "gamutdb/_sync.py", "(?i)def " + snakeCase + "(ion)?[(\\[]");
+      expect(missing, "gamutdb/_async.py", "(?i)def " + snakeCase + "(ion)?[(\\[]");
       expect(
           missing, "typescript/src/(table|client).ts", "^  (async )?" + each.thin() + "(ion)?[(<]");
       expect(
