@@ -105,7 +105,7 @@ func baseURLs(config Config) ([]string, error) {
 		scheme = "https"
 	}
 	var bases []string
-	for _, address := range strings.Fields(strings.ReplaceAll(all, ",", " ")) {
+	for address := range strings.FieldsSeq(strings.ReplaceAll(all, ",", " ")) {
 		host := strings.TrimSuffix(strings.TrimPrefix(address, scheme+"://"), "/")
 		base, err := url.Parse(scheme + "://" + host)
 		if err != nil || base.Host != host || base.Port() == "" {

@@ -137,11 +137,9 @@ func (m *groupMember) run(ctx context.Context) error {
 	m.owner, m.owned = "consumer "+rand.Text(), map[int]context.CancelFunc{}
 	var workers sync.WaitGroup
 	for partition := range m.stage.partitionCount {
-		workers.Add(1)
-		go func() {
-			defer workers.Done()
+		workers.Go(func() {
 			m.work(ctx, partition)
-		}()
+		})
 	}
 	for sleep(ctx, balanceInterval) {
 		isOver, err := m.saved.isOver(ctx, m.stage)

@@ -26,8 +26,7 @@ func check(err error) {
 }
 
 func outcome(item *gamutdb.Item, err error) string {
-	var failure *gamutdb.Error
-	if errors.As(err, &failure) {
+	if failure, ok := errors.AsType[*gamutdb.Error](err); ok {
 		return failure.Code + " " + failure.Cause
 	}
 	return string(item.Siblings[0].Data)

@@ -152,7 +152,7 @@ func (t *Table) conflictError(index string, example Duplicate) error {
 	}
 	keys := example.Keys[:min(2, len(example.Keys))]
 	return &Error{
-		Outcome: "refused", Code: "duplicate_value", Table: t.name, violationJSON: violationJSON{Index: index},
+		Outcome: "refused", Code: "duplicate_value", Table: t.name, Index: index,
 		Reason: fmt.Sprintf("index %s of table %s is not ready: documents %s, such as %q", index, t.name, problem, keys),
 		Advice: "repair those that IndexDuplicates lists",
 	}

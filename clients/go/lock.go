@@ -143,11 +143,9 @@ func (c *cluster) revokeLocks() {
 	for each := range c.locks.Range {
 		l := each.(*Lock)
 		l.end(ErrLockLost)
-		releases.Add(1)
-		go func() {
-			defer releases.Done()
+		releases.Go(func() {
 			l.release(context.Background())
-		}()
+		})
 	}
 	releases.Wait()
 }

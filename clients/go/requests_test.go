@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log"
 	"log/slog"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -24,9 +25,7 @@ func scripted(t *testing.T, header http.Header, responses ...string) *Client {
 		if i >= len(responses) || responses[i] == "" {
 			panic(http.ErrAbortHandler)
 		}
-		for name, values := range header {
-			w.Header()[name] = values
-		}
+		maps.Copy(w.Header(), header)
 		if strings.HasPrefix(responses[i], `{"outcome"`) {
 			w.WriteHeader(http.StatusBadRequest)
 		}

@@ -306,8 +306,7 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 		if isLost || (received != nil && received.status == http.StatusOK) {
 			effectiveAt = cmp.Or(effectiveAt, now)
 		}
-		var verification *tls.CertificateVerificationError
-		if errors.As(failure.wrapped, &verification) {
+		if _, ok := errors.AsType[*tls.CertificateVerificationError](failure.wrapped); ok {
 			untrusted[node] = true
 		}
 		if len(untrusted) == len(c.bases) {

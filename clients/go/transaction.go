@@ -477,7 +477,7 @@ func (tx *Tx) finalError(ctx context.Context, failed error) error {
 func (tx *Tx) checks() (checks []*slot) {
 	for _, s := range tx.slots {
 		if s.isRead {
-			checks = append(checks, &slot{Table: s.Table, keyJSON: s.keyJSON, writeOptions: writeOptions{condition: s.unchanged()}})
+			checks = append(checks, &slot{Table: s.Table, keyJSON: s.keyJSON, condition: s.unchanged()})
 		}
 	}
 	return checks

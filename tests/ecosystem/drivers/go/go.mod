@@ -1,6 +1,6 @@
 module driver
 
-go 1.24
+go 1.27
 
 require gamutdb v0.0.0
 

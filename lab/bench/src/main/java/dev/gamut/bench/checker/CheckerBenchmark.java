@@ -285,7 +285,7 @@ public final class CheckerBenchmark {
       Path go = ExternalPrograms.onPath("go");
       if (go == null) {
         throw new SystemUnavailableException(
-            "cannot build Porcupine: Go is not on PATH. Install Go 1.24 or newer.");
+            "cannot build Porcupine: Go is not on PATH. Install Go 1.27 or newer.");
       }
       progress.accept("building the newest Porcupine with Go, once");
       Files.deleteIfExists(binary);

@@ -365,7 +365,7 @@ public final class EtcdSystem extends ClientSystem {
       throw new SystemUnavailableException(
           "etcd was not found and could not be installed: "
               + String.join("; ", tried)
-              + ". Put etcd on PATH, or install Go 1.24 or newer to build it.");
+              + ". Put etcd on PATH, or install Go 1.27 or newer to build it.");
     }
 
     private boolean build(Path etcd) throws IOException, InterruptedException {
