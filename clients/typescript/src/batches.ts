@@ -54,7 +54,7 @@ export async function inParts(items: string[], send: SendPart): Promise<Result[]
 /** Reads keys, and again those whose values did not fit in a response. */
 export async function readInParts(keys: string[], send: SendPart): Promise<Result[]> {
   const results = await inParts(keys, send);
-  for (let left = keys.length; ; ) {
+  for (let left = keys.length; ;) {
     const omitted = results.flatMap((each, i) => (hasCode(each, "limit_exceeded") ? [i] : []));
     if (omitted.length === 0 || omitted.length === left) return results;
     left = omitted.length;

@@ -109,7 +109,7 @@ export class Consumer {
   ): Promise<never> {
     const { name, leaseMs, cluster } = this;
     const positions = await this.persist(() => this.positions(table.name, signal), signal);
-    for (let { start } = this; ; ) {
+    for (let { start } = this; ;) {
       const stage = await this.persist(() => positions.stage(start), signal);
       if (stage.partitionCount === 0) {
         start = startOf(stage.id); // A later "now" would skip the first changes.

@@ -31,8 +31,7 @@ export interface Comparisons {
  * ```
  */
 export type Filter =
-  | Readonly<Record<string, Operand | Comparisons>>
-  | readonly (Comparisons & { field: FieldPath })[];
+  Readonly<Record<string, Operand | Comparisons>> | readonly (Comparisons & { field: FieldPath })[];
 
 const OPERATORS = ["eq", "ne", "lt", "lte", "gt", "gte", "in", "notIn", "exists"];
 

@@ -38,7 +38,7 @@ export async function* listLocks(
   prefix: string,
   signal?: AbortSignal,
 ): AsyncGenerator<LockJson> {
-  for (let after: string | undefined = prefix; after !== undefined; ) {
+  for (let after: string | undefined = prefix; after !== undefined;) {
     const path = after ? `/v1/locks?after=${encodeURIComponent(after)}` : "/v1/locks";
     const page: { locks: LockJson[]; after?: string } = json(
       await cluster.send({ method: "GET", path, headers: {}, signal }),

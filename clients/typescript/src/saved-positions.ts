@@ -180,7 +180,7 @@ export class SavedPositions {
 
   /** Returns the ID of the table in which "start" or "now" is. */
   private async resolve(position: string): Promise<number> {
-    for (let [partition, count] = [0, 1]; ; ) {
+    for (let [partition, count] = [0, 1]; ;) {
       try {
         const page = await this.table.readChanges(position, { partition, signal: this.signal });
         return tableOf(page.position);
