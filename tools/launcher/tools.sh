@@ -3,8 +3,8 @@
 # container. Sourced; expects $out, a folder for what was found.
 
 jdk_version_min=25.0.3
-maven_version=3.9.16
-maven_sha512=831a8591fe20c8243b1dbe7d71e3244f31d1665b0804b2e825e38cbbe5ce0cafb8338851f90780735568773e0a6cd07bbec107cda0b896b008b861075358b6f6
+maven_version=3.10.3
+maven_sha512=7d3df2acfb4fd2a6e0e2bd19509e336484cc7c205e6c26bdba4cf5656a6513ee64d97e8de0350eb484b8e905c9b4b0058b9a14086293fed788599b593a3c16ff
 cache=${XDG_CACHE_HOME:-${HOME:-/tmp}/.cache}/gamut
 
 say() { printf '%s\n' "gamut: $*" >&2; }
@@ -213,18 +213,15 @@ command_for() { # DEBIAN'S HOMEBREW'S SDKMAN'S
   fi
 }
 
+# Sets maven to the mvn on PATH if it is version 3.10 or later, and otherwise to a downloaded one.
 find_maven() {
-  if have mvn; then
-    maven=mvn
-    return
-  fi
+  maven=mvn
+  case $(JAVA_HOME=$jdk mvn --batch-mode --version 2>/dev/null) in
+    *'Apache Maven 3.'[1-9][0-9].* | *'Apache Maven '[4-9].*) return ;;
+  esac
   maven=$cache/maven-$maven_version/bin/mvn
   [ -x "$maven" ] && return
-  if install_package maven && have mvn; then
-    maven=mvn
-    return
-  fi
-  say "Maven not found: downloading it into $cache (once, 9 MB)"
+  say "Maven 3.10 not found: downloading it into $cache (once, 9 MB)"
   mkdir -p "$cache"
   fetch "${MVNW_REPOURL:-https://repo.maven.apache.org/maven2}/org/apache/maven/apache-maven/$maven_version/apache-maven-$maven_version-bin.tar.gz" \
     "$cache/maven.tar.gz" || no_maven "could not be downloaded"
@@ -236,5 +233,6 @@ find_maven() {
 }
 
 no_maven() {
-  fail "a build is required, but Maven $1. Install it:" "  $(command_for maven maven maven)"
+  fail "a build is required, but Maven $1." \
+    "Put Maven 3.10 or later on PATH: https://maven.apache.org/download.cgi"
 }

@@ -125,6 +125,24 @@ final class TestRunnerTest {
   }
 
   @Test
+  void anOlderMavenOnPathIsNotUsed() throws Exception {
+    String find =
+        """
+        . tools/launcher/tools.sh
+        mvn() { echo "Apache Maven $0 (abc)"; }
+        jdk=unused cache=cache maven_version=pinned
+        find_maven
+        echo "$maven"
+        """;
+    String downloaded = "cache/maven-pinned/bin/mvn";
+    write(downloaded, "");
+    assertTrue(checkout.resolve(downloaded).toFile().setExecutable(true));
+    assertEquals(downloaded + "\n", run(List.of("sh", "-c", find, "3.9.16")).output());
+    assertEquals("mvn\n", run(List.of("sh", "-c", find, "3.10.0")).output());
+    assertEquals("mvn\n", run(List.of("sh", "-c", find, "4.0.0")).output());
+  }
+
+  @Test
   void anUnknownPartIsRejectedBeforeAnyRuns() throws Exception {
     Result result = test("--part", "first,frist");
     assertEquals(2, result.code());

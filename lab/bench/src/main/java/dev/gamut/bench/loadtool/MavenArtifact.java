@@ -18,7 +18,7 @@ public record MavenArtifact(String name, String group, String artifact, String v
   static final MavenArtifact POSTGRES_JDBC =
       new MavenArtifact("postgresql-jdbc", "org.postgresql", "postgresql", "42.7.15");
 
-  private static final String PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1";
+  private static final String PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0";
 
   /// Returns the directory that contains its jar and those of its dependencies.
   public Path jars(Path cache, Consumer<String> progress) throws IOException, InterruptedException {
@@ -61,7 +61,7 @@ public record MavenArtifact(String name, String group, String artifact, String v
   private SystemUnavailableException unavailable(String cause) {
     return new SystemUnavailableException(
         Text.format(
-            "cannot download %s %s: %s. The first run needs Maven 3.8 or newer and access to"
+            "cannot download %s %s: %s. The first run needs Maven 3.10 or newer and access to"
                 + " Maven Central.",
             name, version, cause));
   }
