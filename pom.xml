@@ -70,40 +70,37 @@
 
     <!-- The version of every library, with the reason for using it (LibraryRules). -->
 
-    <!-- Event loops, sockets and TLS. The latest version with native transports on Maven
-         Central. -->
-    <netty.version>4.2.18.Final</netty.version>
+    <!-- Event loops, sockets and TLS. -->
+    <netty.version>4.2.22.Final</netty.version>
     <!-- The on-disk store: an LSM tree with snapshots, checkpoints and compaction. -->
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <!-- gRPC, HTTP and JSON on one port. Its JSON encoding of gRPC requires Byte Buddy (9 MB). -->
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <!-- gRPC, HTTP and JSON on one port. Its JSON encoding of gRPC requires Byte Buddy (9 MB).
+         Version 1.43 rejects `.` segments in a path, and thus keys such as `./a`. -->
     <armeria.version>1.35.0</armeria.version>
     <!-- The language-independent API, with the standard health and reflection services; also the
          etcd client for benchmarks. -->
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <!-- The messages of the gRPC API. -->
-    <protobuf.version>4.36.2</protobuf.version>
-    <!-- Generates gRPC stubs. The latest version on Maven Central; its code runs with later
-         ones. -->
-    <protoc-gen-grpc-java.version>1.83.0</protoc-gen-grpc-java.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <!-- JSON documents, configuration and histories; object mapping in the Java client (2.7 MB),
          which applications with their own codecs can exclude. -->
-    <jackson.version>3.2.4</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <!-- Required by Jackson 3; overrides Armeria's older version. -->
-    <jackson-annotations.version>2.22</jackson-annotations.version>
+    <jackson-annotations.version>2.23</jackson-annotations.version>
     <!-- JVM and process metrics under their standard names. -->
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- The Prometheus text format, in the version that Micrometer uses. -->
-    <prometheus-metrics.version>1.7.0</prometheus-metrics.version>
+    <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
     <!-- Latency histograms with accurate tails. -->
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- The provider interface, only in gamut-openfeature. -->
-    <openfeature.version>1.22.0</openfeature.version>
+    <openfeature.version>1.23.0</openfeature.version>
     <!-- The tracing API, only in gamut-opentelemetry. The application chooses the SDK. -->
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <!-- The logging API that the libraries use. -->
     <slf4j.version>2.0.20</slf4j.version>
     <!-- The logging backend. -->
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <!-- Command-line parsing. Preparation upgrades its class files, because AOT caches exclude
          those older than Java 6. -->
     <picocli.version>4.7.7</picocli.version>
@@ -112,13 +109,15 @@
          fix. -->
     <luaj.version>3.0.1</luaj.version>
     <!-- The SQL prompt, and signal forwarding to a command that runs under a lock. -->
-    <jline.version>4.5.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <!-- CSV and TSV imports: RFC 4180, all line endings, line numbers, no dependencies. -->
-    <fastcsv.version>4.1.0</fastcsv.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
     <!-- Backups in S3, with role, web identity and single sign-on credentials. Loaded only for
          s3:// locations. -->
-    <awssdk.version>2.59.7</awssdk.version>
-    <!-- The SQL engine. At 85 MB, it is downloaded on first use and is not in releases. -->
+    <awssdk.version>2.61.10</awssdk.version>
+    <!-- The SQL engine. At 85 MB, it is downloaded on first use and is not in releases. Version 2
+         would break released queries (`x -> x + 1`, `1 % 0`) and has no build for macOS on
+         x86-64. -->
     <duckdb.version>1.5.6.0</duckdb.version>
     <!-- The binding interface, only for compiling gamut-ycsb. It is not in releases. -->
     <ycsb.version>0.17.0</ycsb.version>
@@ -127,40 +126,41 @@
     <!-- The data source API, which Spark provides to gamut-spark. -->
     <spark.version>4.3.0</spark.version>
     <!-- Auto-configuration and health indicators, only in gamut-spring-boot-starter. -->
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <!-- Annotations for nullness. -->
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <!-- The test framework. -->
     <junit.version>6.1.3</junit.version>
     <!-- Import and determinism rules. -->
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <!-- Coverage-guided fuzzing, only in tests/fuzz. It runs as a separate program. -->
     <jazzer.version>0.30.0</jazzer.version>
     <!-- Mutators for mutation testing, only in lab/mutation. -->
-    <pitest.version>1.30.1</pitest.version>
+    <pitest.version>1.31.0</pitest.version>
     <!-- Line coverage of simulations, only in lab/mutation. -->
-    <jacoco.version>0.8.15</jacoco.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <!-- Validates the OpenAPI description; compatible with Jackson 3. -->
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <!-- Used only for its copy of the official OpenAPI 3.1 schema. -->
-    <vertx-openapi.version>5.2.3</vertx-openapi.version>
+    <vertx-openapi.version>5.2.5</vertx-openapi.version>
     <!-- Chromium automation, only in tests/browser. It uses the system's Node.js and browser, which
          reduces the download from 200 MB to 4 MB. -->
-    <playwright.version>1.64.0</playwright.version>
+    <playwright.version>1.66.1</playwright.version>
     <!-- Accessibility checks, only in tests/browser. -->
     <axe-core.version>4.11.3</axe-core.version>
     <!-- Comparison with Gamut's guards, only in examples/calls, which must specify the same
          version. -->
     <resilience4j.version>2.4.0</resilience4j.version>
     <!-- Static analysis during compilation. -->
-    <errorprone.version>2.52.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <!-- Null-safety analysis during compilation. -->
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <!-- Detects calls that depend on the default locale, time zone or charset. -->
     <forbiddenapis.version>3.11</forbiddenapis.version>
     <!-- The dependency graph and licenses for the SBOM of a release archive. -->
     <cyclonedx.version>2.9.3</cyclonedx.version>
-    <!-- google-java-format, which Spotless runs to check formatting. -->
+    <!-- google-java-format, which Spotless runs to check formatting. Spotless cannot run version
+         1.37, and version 2 has a different style. -->
     <gjf.version>1.36.1</gjf.version>
 
     <!-- The name of a jar on the module path. Each module sets it to its root package. -->
@@ -465,7 +465,7 @@
                its native libraries under another package name, so these jars use NIO. -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.6.2</version>
           <executions>
             <execution>
               <goals>
@@ -522,12 +522,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifest>
@@ -542,17 +542,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <version>1.8.0</version>
+          <version>1.10.2</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- This collector takes a tenth less processor time than the usual one. -->
             <argLine>${surefire.compiler} -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m ${surefire.pages} ${surefire.argLine} -XX:+UseSerialGC -Dgamut.testMode=true -ea -Xmx2g --enable-native-access=ALL-UNNAMED  -Dsun.misc.unsafe.memory.access=allow</argLine>
@@ -583,7 +583,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <release>${java.release}</release>
           <parameters>true</parameters>
@@ -596,7 +596,7 @@
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.gamut -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF -Xep:EnumOrdinal:OFF -Xep:InvalidBlockTag:OFF -Xep:EffectivelyPrivate:OFF -Xep:AssignmentExpression:OFF -Xep:StatementSwitchToExpressionSwitch:OFF</arg>
+            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.gamut -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF -Xep:EnumOrdinal:OFF -Xep:InvalidBlockTag:OFF -Xep:EffectivelyPrivate:OFF -Xep:AssignmentExpression:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:StatementSwitchToExpressionSwitch:OFF</arg>
           </compilerArgs>
           <annotationProcessorPaths>
             <path>
@@ -707,7 +707,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-toolchains-plugin</artifactId>
-            <version>3.2.0</version>
+            <version>3.3.0</version>
             <executions>
               <execution>
                 <goals>
@@ -753,7 +753,7 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
+            <version>3.12.0</version>
             <configuration>
               <java>
                 <includes>
@@ -815,7 +815,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -827,7 +827,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.11.2</version>
+            <version>3.12.0</version>
             <configuration>
               <skip>${javadoc.skip}</skip>
               <doclint>none</doclint>

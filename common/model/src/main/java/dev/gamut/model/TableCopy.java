@@ -353,8 +353,8 @@ public final class TableCopy {
     return with(before == null ? staged : withKindBefore(staged, before), ORIGINS, nextOrigin);
   }
 
-  /// Returns a staged table once it is published. If it has a predecessor, `replaces` is set to its
-  /// reserved id, because clients of release 0.4.0 recognize a predecessor by that option alone.
+  /// Returns a staged table once it is published. If it has a predecessor, the option "replaces" is
+  /// set to its reserved id, because clients of release 0.4.0 recognize a predecessor only by that.
   ///
   /// @param attempt for which its partitions were opened; 0 if it has none
   /// @param replaced the table that had the name until now; null for none

@@ -242,7 +242,7 @@ public final class NodeConfigFile {
     DurableFile.write(file, root.toPrettyString() + "\n");
   }
 
-  /// Reads an element of `nodes`, as in the layout above, after [KeyAliases#replace].
+  /// Reads an element of "nodes", as in the layout above, after [KeyAliases#replace].
   ///
   /// @throws IllegalArgumentException when its values do not fit together
   public static MemberAddress readMember(ConfigJsonFields node) throws ConfigException {

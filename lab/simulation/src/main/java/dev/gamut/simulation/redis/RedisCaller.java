@@ -241,9 +241,7 @@ final class RedisCaller {
               @Override
               public void replied(Resp reply, SubmittedRedisJob.Hold hold) {
                 boolean isReceived = hold != SubmittedRedisJob.Hold.DELIVERY || entropy.chance(0.9);
-                if (hold == SubmittedRedisJob.Hold.FAILURE) {
-                  releases.add(() -> service.release(ticket[0], true));
-                } else if (hold == SubmittedRedisJob.Hold.DELIVERY) {
+                if (hold == SubmittedRedisJob.Hold.DELIVERY) {
                   // A worker takes a moment to record its job, and loses it if the node fails
                   // before. Few random faults would fall into that moment.
                   if (progress.phase == RedisRunProgress.Phase.FAULTS && entropy.chance(0.1)) {
@@ -257,6 +255,9 @@ final class RedisCaller {
                             done.accept(new Answer(reply, isReceived));
                           });
                   return;
+                }
+                if (hold == SubmittedRedisJob.Hold.FAILURE) {
+                  releases.add(() -> service.release(ticket[0], true));
                 } else if (hold == SubmittedRedisJob.Hold.FLOW) {
                   host.loop()
                       .schedule(

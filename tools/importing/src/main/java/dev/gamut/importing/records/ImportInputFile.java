@@ -6,6 +6,7 @@ import de.siegmar.fastcsv.reader.CloseableIterator;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
+import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import dev.gamut.base.Bytes;
 import dev.gamut.importing.records.FileEncodingDetector.Lines.Form;
 import dev.gamut.importing.records.FileEncodingDetector.Lines.LiteralQuotes;
@@ -326,8 +327,8 @@ public final class ImportInputFile implements AutoCloseable {
           CsvReader.builder()
               .fieldSeparator(delimiter)
               .quoteCharacter(quote)
-              .allowExtraFields(true)
-              .allowMissingFields(true)
+              .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
+              .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
               .trimWhitespacesAroundQuotes(true)
               .ofCsvRecord(quotes)
               .iterator();
