@@ -26,6 +26,15 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.15"
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: clients/go/go.mod
       # .ci/s3 installs its S3 server from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/run
