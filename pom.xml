@@ -74,9 +74,11 @@
     <netty.version>4.2.22.Final</netty.version>
     <!-- The on-disk store: an LSM tree with snapshots, checkpoints and compaction. -->
     <rocksdb.version>11.14.0</rocksdb.version>
-    <!-- gRPC, HTTP and JSON on one port. Its JSON encoding of gRPC requires Byte Buddy (9 MB).
-         Version 1.43 rejects `.` segments in a path, and thus keys such as `./a`. -->
+    <!-- gRPC, HTTP and JSON on one port. Version 1.43 rejects `.` segments in a path, and thus
+         keys such as `./a`. -->
     <armeria.version>1.35.0</armeria.version>
+    <!-- Required by Armeria's JSON encoding of gRPC; half the size of the version that it names. -->
+    <byte-buddy.version>1.18.18</byte-buddy.version>
     <!-- The language-independent API, with the standard health and reflection services; also the
          etcd client for benchmarks. -->
     <grpc.version>1.86.0</grpc.version>
@@ -238,6 +240,11 @@
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-annotations</artifactId>
         <version>${jackson-annotations.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.bytebuddy</groupId>
+        <artifactId>byte-buddy</artifactId>
+        <version>${byte-buddy.version}</version>
       </dependency>
       <dependency>
         <!-- Armeria brings an older core, which its registry is not made for. -->
