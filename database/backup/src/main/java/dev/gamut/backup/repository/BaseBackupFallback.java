@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Reaches a restore point from an older base backup if a chunk of the newer one turns out to be
@@ -83,21 +84,59 @@ public final class BaseBackupFallback {
     if (file == null || !selection.isPoint()) {
       throw failure;
     }
-    ClusterLineage lineage = selection.manifest().lineage();
     boolean isNew = damaged.add(file);
-    List<Saved> intact =
-        backups.inventory().readable().stream()
-            .filter(each -> each.manifest().lineage().archive().equals(lineage.archive()))
-            .map(this::withoutDamagedTables)
-            .toList();
+    List<Saved> intact = bases(selection).stream().map(this::withoutDamagedTables).toList();
     Manifest other = isNew ? resolve(selection, intact) : null;
     if (other == null) {
       throw failure.adding(alternatives(selection, intact));
     }
     progress.accept(failure.text() + "; reaching the same restore point from an older backup");
+    Selection repaired = selection;
+    for (TableBackup table : selection.manifest().tables()) {
+      // The other tables keep their bases, on which the progress of a restore depends.
+      if (isDamaged(other.with(List.of(table)))) {
+        repaired = with(repaired, requireNonNull(other.table(table.name())));
+      }
+    }
+    return repaired;
+  }
+
+  /// Returns the same restore point, with one table built on the newest base that gives an accepted
+  /// result. If no base does, the selection is unchanged.
+  public Selection rebased(Selection selection, String name, Predicate<TableBackup> isAccepted)
+      throws IOException {
+    List<Saved> bases = selection.isPoint() ? bases(selection) : List.of();
+    for (int count = bases.size(); count > 0; count--) {
+      for (Archive archive : Archive.of(backups, bases.subList(0, count))) {
+        try {
+          Manifest other = archive.resolve(archive.read(selection.id()), List.of(name));
+          TableBackup table = other.table(name);
+          if (table != null && isAccepted.test(table)) {
+            return with(selection, table);
+          }
+        } catch (BackupException _) {
+          // This base lacks some of the points that follow it.
+        }
+      }
+    }
+    return selection;
+  }
+
+  private List<Saved> bases(Selection selection) throws IOException {
+    String archive = selection.manifest().lineage().archive();
+    return backups.inventory().readable().stream()
+        .filter(each -> each.manifest().lineage().archive().equals(archive))
+        .toList();
+  }
+
+  private static Selection with(Selection selection, TableBackup table) {
+    Manifest manifest = selection.manifest();
     return new Selection(
         selection.id(),
-        other,
+        manifest.with(
+            manifest.tables().stream()
+                .map(each -> each.name().equals(table.name()) ? table : each)
+                .toList()),
         selection.missing(),
         selection.skipped(),
         selection.startedMillis(),

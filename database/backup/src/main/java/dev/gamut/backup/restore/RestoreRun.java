@@ -4,6 +4,8 @@ import dev.gamut.backup.BackupException;
 import dev.gamut.backup.BackupProgressListener;
 import dev.gamut.backup.read.FencingTokenPager;
 import dev.gamut.backup.repository.BackupChunkReader;
+import dev.gamut.backup.repository.BackupSelector.Selection;
+import dev.gamut.backup.repository.BaseBackupFallback;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.SavedIndex;
 import dev.gamut.backup.repository.Manifest.TableBackup;
@@ -41,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -106,7 +109,27 @@ public final class RestoreRun {
     return source.substring(source.indexOf('/') + 1);
   }
 
+  /// Returns a restore point with each table built on the base backup that an unfinished restore of
+  /// it was reading. A rerun from another base would have to load the table again.
+  public static Selection resumed(Selection first, BaseBackupFallback bases, Catalog catalog)
+      throws IOException {
+    Selection selection = first;
+    for (Table table : TableRestore.unfinished(catalog)) {
+      Predicate<TableBackup> isSource =
+          each -> source(first.id(), each).equals(TableRestore.source(table.spec()));
+      TableBackup saved = selection.manifest().table(savedNameOf(table));
+      if (saved != null && backupOf(table).equals(first.id()) && !isSource.test(saved)) {
+        selection = bases.rebased(selection, saved.name(), isSource);
+      }
+    }
+    return selection;
+  }
+
   private String source(TableBackup saved) {
+    return source(backup, saved);
+  }
+
+  private static String source(String backup, TableBackup saved) {
     // A restore point can be reached from several base backups, whose progress is not comparable.
     long base = saved.tracking().readMillis();
     return backup

@@ -70,9 +70,10 @@ final class RestoreCommands {
   void restore(SimulatedCommand command, Runnable beforeSwap)
       throws IOException, InterruptedException {
     BackupManifestStore backups = repository.open(command);
-    Selection selected =
-        new BackupSelector(backups, backup.id(), BackupSelector.Incomplete.REJECT)
-            .forTables(savedNames.values(), ClusterLineage.of(command.catalog()));
+    BackupSelector selector =
+        new BackupSelector(backups, backup.id(), BackupSelector.Incomplete.REJECT);
+    Catalog catalog = command.catalog();
+    Selection selected = selector.forTables(savedNames.values(), ClusterLineage.of(catalog));
     RestoreCalls calls = command.restoreCalls();
     if (isFinishing) {
       // The last step may still take effect, after which the command would reject a repeat.
@@ -83,9 +84,9 @@ final class RestoreCommands {
     }
     RestoreRun run;
     try {
-      run =
-          new BaseBackupFallback(backups, command::progress)
-              .run(selected, each -> publish(each, command, beforeSwap));
+      BaseBackupFallback bases = new BaseBackupFallback(backups, command::progress);
+      Selection resumed = RestoreRun.resumed(selected, bases, catalog);
+      run = bases.run(resumed, each -> publish(each, command, beforeSwap));
     } catch (BackupException failure) {
       if (failure.file() != null) {
         repair.run();

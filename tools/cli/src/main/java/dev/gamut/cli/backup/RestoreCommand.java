@@ -200,14 +200,15 @@ public final class RestoreCommand extends DataCommand {
         ChunkCache cache = new ChunkCache()) {
       BackupChunkReader chunks =
           new BackupChunkReader(backups.storage(), names.size() == 1 ? null : cache);
-      Selection backup = select(backups, calls.catalog());
+      Catalog catalog = calls.catalog();
+      Selection backup = select(backups, catalog);
       backup.skipped().forEach(output::progress);
       if (backup.isPoint()) {
         output.progress("using " + at.describe(backup));
       }
-      ExitCode exit =
-          new BaseBackupFallback(backups, output::progress)
-              .run(backup, selected -> restore(calls, selected, chunks));
+      BaseBackupFallback bases = new BaseBackupFallback(backups, output::progress);
+      Selection resumed = RestoreRun.resumed(backup, bases, catalog);
+      ExitCode exit = bases.run(resumed, selected -> restore(calls, selected, chunks));
       if (!isDryRun) {
         ScheduleCommand.warnOfGap(client, output, "a restored table");
       }

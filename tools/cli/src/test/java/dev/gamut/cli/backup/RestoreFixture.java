@@ -16,6 +16,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,18 +70,25 @@ final class RestoreFixture implements AutoCloseable {
   }
 
   /// Runs an action while the last chunk of a table is missing from the newest backup.
-  static void withoutLastChunk(String location, String table, Runnable action) throws IOException {
-    Path chunk;
+  static void withoutLastChunk(String location, String table, Runnable action) {
+    try {
+      Path chunk = lastChunk(location, table);
+      byte[] bytes = Files.readAllBytes(chunk);
+      Files.delete(chunk);
+      action.run();
+      Files.write(chunk, bytes);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Path lastChunk(String location, String table) throws IOException {
     try (BackupManifestStore backups =
         BackupManifestStore.open(location, BackupStorage.Access.READ, null, _ -> {})) {
       Manifest manifest = backups.read(backups.ids().getLast());
       var regions = Objects.requireNonNull(manifest.table(table)).regions();
-      chunk = Path.of(location, regions.getLast().chunks().getLast().file());
+      return Path.of(location, regions.getLast().chunks().getLast().file());
     }
-    byte[] bytes = Files.readAllBytes(chunk);
-    Files.delete(chunk);
-    action.run();
-    Files.write(chunk, bytes);
   }
 
   @Override

@@ -214,6 +214,36 @@ final class ScheduleTest {
   }
 
   @Test
+  void aRerunContinuesFromTheOlderBaseThatAFailedRestoreUsed() throws Exception {
+    String location = path("backups");
+    String[] set = {"backup", "schedule", "set", "--to", location, "--continuous", "--wait"};
+    try (RestoreFixture fixture = new RestoreFixture(EmbeddedConfig.inMemory());
+        RestoreFixture other = new RestoreFixture(EmbeddedConfig.inMemory())) {
+      Table table = fixture.client().openTable(TableSpec.consensus("t").withPartitions(1));
+      table.put("a", "1");
+      fixture.run(set);
+      table.put("b", "2");
+      fixture.client().openTable(TableSpec.consensus("u")).put("c", "3");
+      fixture.run(set);
+      assertEquals(1, fixture.attempt("locks", "release", BackupSchedule.LOCK).exit());
+
+      // Only t has an older base, so the restore loads t and then fails.
+      Runnable failing =
+          () -> {
+            Run run = other.attempt("restore", location, "t", "u");
+            assertTrue(run.exit() != 0 && run.err().contains("from an older backup"), run.err());
+          };
+      RestoreFixture.withoutLastChunk(
+          location, "t", () -> RestoreFixture.withoutLastChunk(location, "u", failing));
+
+      Run rerun = other.run("restore", location, "t", "u");
+      assertFalse((rerun.out() + rerun.err()).contains("removed the unfinished"), rerun.err());
+      assertEquals(Map.of("a", "1", "b", "2"), other.items("t"));
+      assertEquals(Map.of("c", "3"), other.items("u"));
+    }
+  }
+
+  @Test
   void aNodeThatRunsOutOfMemoryReportsItAndYieldsTheSchedule() throws Exception {
     try (RestoreFixture fixture = new RestoreFixture(EmbeddedConfig.inMemory())) {
       ConnectionOptions connection =
