@@ -77,10 +77,20 @@ public final class ConsensusStarter {
   /// @param applied the position that the state machine has loaded
   public void start(
       @Nullable Bytes installing, AppliedPosition applied, Consumer<@Nullable Replica> done) {
+    findMarker(() -> startMarked(installing, applied, done));
+  }
+
+  /// Starts a replica that is returning to this node, if the store has recorded its removal but a
+  /// crash prevented the journal from doing so. It waits for a snapshot.
+  void startPartlyRemoved(Consumer<@Nullable Replica> done) {
+    findMarker(() -> rebuild("was being removed", groupState(), done));
+  }
+
+  private void findMarker(Runnable next) {
     nonVotingMarker.find(
         loss -> {
           behind = loss > groupState().recovered();
-          startMarked(installing, applied, done);
+          next.run();
         });
   }
 
@@ -189,7 +199,7 @@ public final class ConsensusStarter {
   }
 
   /// Returns whether the replica is moving to this node, in which case an empty state is expected.
-  private boolean isMovingHere() {
+  boolean isMovingHere() {
     Move move = descriptor.peers().move();
     return move != null && move.brings(host.self());
   }

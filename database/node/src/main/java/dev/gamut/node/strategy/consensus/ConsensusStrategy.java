@@ -83,11 +83,13 @@ public final class ConsensusStrategy implements ReplicaStrategy {
 
   @Override
   public void start(Recovered replica, Consumer<@Nullable Replica> done) {
-    if (replica.isBehindLog()) {
-      startDamaged(replica, UnresponsiveReplicaStub.BEHIND, done);
+    ConsensusStarter starter = starter(replica, replica.group());
+    if (!replica.isBehindLog()) {
+      starter.start(replica.installing(), replica.applied(), wrapping(replica, done));
+    } else if (replica.applied().index() == 0 && starter.isMovingHere()) {
+      starter(replica, withoutLog(replica)).startPartlyRemoved(wrapping(replica, done));
     } else {
-      starter(replica, replica.group())
-          .start(replica.installing(), replica.applied(), wrapping(replica, done));
+      startDamaged(replica, UnresponsiveReplicaStub.BEHIND, done);
     }
   }
 
@@ -108,9 +110,13 @@ public final class ConsensusStrategy implements ReplicaStrategy {
       done.accept(new QuarantinedReplica(replica.host(), replica.descriptor(), reason));
       return;
     }
+    starter(replica, withoutLog(replica))
+        .start(null, AppliedPosition.START, wrapping(replica, done));
+  }
+
+  private static RecoveredGroup withoutLog(Recovered replica) {
     RecoveredGroup group = replica.group();
     Bytes state = group == null ? Bytes.EMPTY : group.state();
-    starter(replica, RecoveredGroup.damaged(replica.descriptor().id(), state))
-        .start(null, AppliedPosition.START, wrapping(replica, done));
+    return RecoveredGroup.damaged(replica.descriptor().id(), state);
   }
 }
