@@ -70,11 +70,21 @@ final class ConvergenceWait {
     return wrong;
   }
 
-  /// Waits for the replicas of a leaderless table to converge.
+  /// Waits for the replicas of a leaderless table to converge. Once their values are equal, they
+  /// have further time to exchange and collect the markers and tombstones, which no client sees.
   @Nullable String convergence() {
-    return waitForCollection(
+    Function<Table, @Nullable String> look =
         table ->
-            table.spec().strategy().hasQuorums() ? cluster.convergence.difference(table) : null);
+            table.spec().strategy().hasQuorums() ? cluster.convergence.difference(table) : null;
+    Function<Table, @Nullable String> inValues =
+        table -> {
+          String wrong = look.apply(table);
+          return wrong == null || cluster.convergence.hasEqualValues(table) ? null : wrong;
+        };
+    String wrong = waitForCollection(look);
+    return wrong == null || cluster.inAnyTable(inValues) != null
+        ? wrong
+        : waitFor(() -> cluster.inAnyTable(look), COLLECTED_WITHIN_NANOS);
   }
 
   /// If only garbage remains that may be waiting for a future timestamp, passes that time.

@@ -74,6 +74,27 @@ public record ConvergenceInvariant(ReplicaStoreInspector replicas, boolean lossy
         });
   }
 
+  /// Returns whether all replicas have the same live values, and no handoff node has any item.
+  public boolean hasEqualValues(Table table) {
+    return table.partitions().stream()
+        .allMatch(partition -> kept(partition) == null && hasEqualValues(partition));
+  }
+
+  private boolean hasEqualValues(PartitionDescriptor partition) {
+    Set<Map<Bytes, List<Item.Sibling>>> contents = new HashSet<>();
+    for (NodeId node : partition.replicas()) {
+      Home home = home(node, partition);
+      if (home == null) {
+        return false;
+      }
+      Map<Bytes, List<Item.Sibling>> values = new TreeMap<>();
+      home.items().forEach((key, item) -> values.put(key, item.live()));
+      values.values().removeIf(List::isEmpty);
+      contents.add(values);
+    }
+    return contents.size() == 1;
+  }
+
   private static Home permanentValues(Home home) {
     SortedMap<Bytes, Item> items = new TreeMap<>(home.items());
     items.replaceAll((_, item) -> new Item(item.at(Long.MAX_VALUE - 1).live(), Frontier.EMPTY));
