@@ -95,19 +95,21 @@ final class CommittedEntries {
     if (from != loadingFrom || state.installing) {
       return;
     }
-    loadingFrom = 0;
     Invariant.check(!entries.isEmpty(), "the journal lacks entry %d, which is not applied", from);
     int count = (int) Math.min(entries.size(), limit() - emitted);
     long bytes = 0;
     for (int i = 0; i < count; i++) {
       Entry entry = entries.get(i);
       Invariant.check(
-          entry.index() == from + i && state.log.has(entry.index(), entry.term()),
-          "the journal gave entry %d for %d",
-          entry.index(),
-          from + i);
+          entry.index() == from + i, "the journal gave entry %d for %d", entry.index(), from + i);
+      if (!state.log.has(entry.index(), entry.term())) {
+        // An earlier read, for a follower or a conflicting tail, returned an entry that has been
+        // replaced since. The read of the committed entries is still in progress.
+        return;
+      }
       bytes += entry.sizeBytes();
     }
+    loadingFrom = 0;
     give(count == entries.size() ? entries : entries.subList(0, count), bytes);
     run();
   }

@@ -71,6 +71,8 @@ final class StoryCluster implements TestScript.Player, TestReplica.Surroundings 
       case "release" -> release(command);
       case "write" -> replica(command.word(0)).finishWrites((int) command.number("count", 1));
       case "journal" -> journal(command);
+      case "loaded" ->
+          replica(command.word(0)).step(new RaftEvent.EntriesLoaded(1, entries(command)));
       case "crash" -> replica(command.word(0)).crash((int) command.number("keep", 0));
       case "lose-log" -> replica(command.word(0)).loseLog();
       case "lose-disk" -> replica(command.word(0)).loseDisk();
@@ -138,17 +140,23 @@ final class StoryCluster implements TestScript.Player, TestReplica.Surroundings 
   /// What a stopped replica finds when it starts: `journal n1 1 1 4 term=5` has three entries.
   private void journal(ScriptCommand command) {
     TestReplica replica = replica(command.word(0));
-    long index = 0;
-    for (String term : command.words().subList(1, command.words().size())) {
-      index++;
-      Bytes payload = Bytes.utf8("e" + index + "t" + term);
-      HybridTime time = HybridTime.ofMillis(index);
-      replica.durable.add(
-          new Entry(index, Long.parseLong(term), time, Entry.Kind.COMMAND, payload));
-    }
-    long lastTerm = index == 0 ? 0 : replica.durable.getLast().term();
+    List<Entry> entries = entries(command);
+    replica.durable.addAll(entries);
+    long lastTerm = entries.isEmpty() ? 0 : entries.getLast().term();
     long commit = command.number("commit", 0);
     replica.hardState = new HardState(command.number("term", lastTerm), null, commit);
+  }
+
+  /// Returns a log whose terms are the words after the node's name.
+  private static List<Entry> entries(ScriptCommand command) {
+    List<Entry> entries = new ArrayList<>();
+    for (String term : command.words().subList(1, command.words().size())) {
+      long index = entries.size() + 1L;
+      Bytes payload = Bytes.utf8("e" + index + "t" + term);
+      HybridTime time = HybridTime.ofMillis(index);
+      entries.add(new Entry(index, Long.parseLong(term), time, Entry.Kind.COMMAND, payload));
+    }
+    return entries;
   }
 
   private static RaftConfig config(ScriptCommand command) {
