@@ -86,7 +86,9 @@ public final class ConsensusStrategy implements ReplicaStrategy {
     ConsensusStarter starter = starter(replica, replica.group());
     if (!replica.isBehindLog()) {
       starter.start(replica.installing(), replica.applied(), wrapping(replica, done));
-    } else if (replica.applied().index() == 0 && starter.isMovingHere()) {
+    } else if (replica.applied().index() == 0
+        && starter.isMovingHere()
+        && !replica.descriptor().isOnlyReplica(replica.host().self())) {
       starter(replica, withoutLog(replica)).startPartlyRemoved(wrapping(replica, done));
     } else {
       startDamaged(replica, UnresponsiveReplicaStub.BEHIND, done);
