@@ -74,9 +74,8 @@
     <netty.version>4.2.22.Final</netty.version>
     <!-- The on-disk store: an LSM tree with snapshots, checkpoints and compaction. -->
     <rocksdb.version>11.14.0</rocksdb.version>
-    <!-- gRPC, HTTP and JSON on one port. Version 1.43 rejects `.` segments in a path, and thus
-         keys such as `./a`. -->
-    <armeria.version>1.35.0</armeria.version>
+    <!-- gRPC, HTTP and JSON on one port. -->
+    <armeria.version>1.43.1</armeria.version>
     <!-- Required by Armeria's JSON encoding of gRPC; half the size of the version that it names. -->
     <byte-buddy.version>1.18.18</byte-buddy.version>
     <!-- The language-independent API, with the standard health and reflection services; also the

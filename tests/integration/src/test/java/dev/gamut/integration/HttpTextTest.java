@@ -25,6 +25,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Text is UTF-8 and a document is JSON, or the request is refused with the reason; what is stored
 /// is what was sent.
@@ -155,9 +157,34 @@ final class HttpTextTest {
     assertTrue(get(items + "?from=there&to=").body().contains("there"));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "%2E, .",
+    ".%2Fa, ./a",
+    "a%2f%2e%2F.%2Fb, a/././b",
+    "a%5C., a\\.",
+    ".;a, .;a",
+    "..%3Ba, ..;a",
+    "%E2%80%A4%2F., \u2024/."
+  })
+  void aKeyMayHaveDotSegments(String path, String key) throws Exception {
+    assertEquals(200, send("PUT", items + "/" + path, "old").statusCode());
+    assertEquals("old", client.get(key).text().orElse(""));
+    try (HttpClient http2 = HttpClient.newHttpClient()) {
+      HttpRequest get = HttpRequest.newBuilder(URI.create(items + "/" + path + "?sort=")).build();
+      for (String value : new String[] {"upgrade request", "HTTP/2 stream"}) {
+        client.put(key, value);
+        HttpResponse<String> response = http2.send(get, HttpResponse.BodyHandlers.ofString());
+        assertEquals(value, response.body());
+        assertEquals(HttpClient.Version.HTTP_2, response.version());
+      }
+    }
+  }
+
   @Test
   void aPathThatCannotBeReadIsRefusedWithTheWayOut() throws Exception {
     assertRefused("base64url", send("PUT", items + "/%2E%2E", "x"));
+    assertRefused("base64url", send("PUT", items + "/.%2F..%2Fa", "x"));
     assertRefused("base64url", send("PUT", items + "/a%00b", "x"));
     assertEquals(200, send("PUT", items + "/Li4?encoding=base64url", "dots").statusCode());
     assertEquals("dots", client.get("..").text().orElse(""));

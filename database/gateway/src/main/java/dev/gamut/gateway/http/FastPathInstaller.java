@@ -8,20 +8,24 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.ssl.ApplicationProtocolNegotiationHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import org.jspecify.annotations.Nullable;
 
 /// Adds the [FastPath] to a connection after Armeria has chosen its codec, and before the codec
 /// sees the first request. Armeria has no callback for that moment: it chooses after the TLS
 /// handshake, or after the first bytes of a plain connection. If a pipeline is not the expected
-/// one, nothing is added and Armeria serves all requests.
+/// one, nothing is added and Armeria serves all requests. [DotSegments] is added at the same time.
 final class FastPathInstaller extends ChannelInboundHandlerAdapter {
   /// The number of initial bytes from which Armeria detects a connection's protocol. They suffice
   /// to recognize TLS and the HTTP/2 preface, and are fewer than any complete request.
   private static final int DETECTION_SIZE = 5;
 
-  private final FastPath fastPath;
+  private static final String ARMERIA_UPGRADER = "HttpServerUpgradeHandler#0";
+
+  private final @Nullable FastPath fastPath;
   private int passedSize;
 
-  FastPathInstaller(FastPath fastPath) {
+  /// @param fastPath null for a connection above the [HttpConnectionLimit]
+  FastPathInstaller(@Nullable FastPath fastPath) {
     this.fastPath = fastPath;
   }
 
@@ -45,7 +49,9 @@ final class FastPathInstaller extends ChannelInboundHandlerAdapter {
   }
 
   private void install(ChannelPipeline pipeline) {
-    if (!Http2FastPath.install(pipeline, fastPath)) {
+    boolean isUpgradable = pipeline.context(ARMERIA_UPGRADER) != null;
+    DotSegments.install(pipeline, isUpgradable ? ARMERIA_UPGRADER : Http1FastPath.ARMERIA_DECODER);
+    if (fastPath != null && !Http2FastPath.install(pipeline, fastPath)) {
       Http1FastPath.install(pipeline, fastPath);
       UpgradeWithExpect.decline(pipeline);
     }
@@ -79,8 +85,6 @@ final class FastPathInstaller extends ChannelInboundHandlerAdapter {
   /// Armeria would send `101 Switching Protocols` first, contrary to RFC 9110 §7.8. curl then sends
   /// the HTTP/2 preface instead of the body, and the request fails.
   private static final class UpgradeWithExpect extends ChannelInboundHandlerAdapter {
-    private static final String ARMERIA_UPGRADER = "HttpServerUpgradeHandler#0";
-
     private UpgradeWithExpect() {}
 
     /// Adds this handler before Armeria's HTTP/2 upgrade handler. Does nothing on a connection that

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// A pipelined request waits here until the one before it has a response, whichever path serves
 /// them. Armeria would run them concurrently, which RFC 9112 §9.3.2 allows only for safe methods.
 final class Http1FastPath extends ChannelDuplexHandler {
-  private static final String ARMERIA_DECODER = "Http1RequestDecoder#0";
+  static final String ARMERIA_DECODER = "Http1RequestDecoder#0";
 
   /// Creates Netty headers without validation, because their fields come from Armeria's headers,
   /// which are already validated.

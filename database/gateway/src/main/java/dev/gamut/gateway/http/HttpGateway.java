@@ -123,9 +123,7 @@ public final class HttpGateway implements AutoCloseable {
   private void opened(ChannelPipeline connection) {
     connections.opened(connection.channel());
     GatewayRetryDetector.opened(connection);
-    if (limit.admit(connection.channel())) {
-      connection.addFirst(new FastPathInstaller(fastPath));
-    }
+    connection.addFirst(new FastPathInstaller(limit.admit(connection.channel()) ? fastPath : null));
   }
 
   /// Preloads the HTTP server's classes. That takes about as long as opening the journal, so an
@@ -288,7 +286,8 @@ public final class HttpGateway implements AutoCloseable {
             case 503 -> Refusal.UNAVAILABLE;
             default -> status.isServerError() ? Refusal.INTERNAL : Refusal.INVALID_REQUEST;
           };
-      String path = headers == null ? "" : ": " + headers.method() + " " + headers.path();
+      String path =
+          headers == null ? "" : ": " + headers.method() + " " + DotSegments.unmask(headers.path());
       ApiError error =
           ApiError.of(code, status.reasonPhrase() + path + wayOut(config, status, headers));
       ResponseHeadersBuilder response =

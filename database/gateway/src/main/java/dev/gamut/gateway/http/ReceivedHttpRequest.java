@@ -72,7 +72,7 @@ record ReceivedHttpRequest(
         context.pathParams(),
         request.content(),
         place,
-        new HttpRequestTarget(context.rawPath()),
+        new HttpRequestTarget(DotSegments.unmask(context.rawPath())),
         endpoint,
         roundTripNanos);
   }

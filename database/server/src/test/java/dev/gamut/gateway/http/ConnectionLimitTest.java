@@ -61,7 +61,7 @@ final class ConnectionLimitTest {
         String response = get(gateway, path);
         assertTrue(response.startsWith("HTTP/1.1 200"), path + ": " + response);
       }
-      String rejected = get(gateway, "/v1/tables/t/items/k");
+      String rejected = get(gateway, "/v1/tables/t/items/.%2Fk");
       assertTrue(rejected.startsWith("HTTP/1.1 503"), rejected);
       assertTrue(rejected.contains("connection: close"), rejected);
 

@@ -142,7 +142,7 @@ final class FastPathTest {
     paths.assertServedAlike(":status: 304", http(GET, ITEM, "", "if-none-match", "*"));
     paths.assertServedAlike(":status: 412", http(GET, ITEM, "", "if-match", "\"other\""));
     paths.assertServedAlike(":status: 404", http(GET, ITEMS + "a%2Fb;c", ""));
-    paths.assertServedAlike(":status: 404", http(GET, ITEMS + "%2E", ""));
+    paths.assertLeftToArmeria(":status: 404", http(GET, ITEMS + "%2E", ""));
     paths.assertServedAlike(":status: 404", http(GET, "/v1/tables/missing/items/k", ""));
     paths.assertServedAlike(":status: 400", http(GET, ITEM + "?level=wrong", ""));
     paths.assertServedAlike(":status: 400", http(GET, ITEMS + "%ff", ""));
@@ -309,6 +309,8 @@ final class FastPathTest {
       paths.assertLeftToArmeria("grpc-status: 16", grpc("Get", READ));
     }
     paths.assertLeftToArmeria(":status: 401", http(GET, ITEM, ""));
+    paths.assertLeftToArmeria(":status: 401", http(GET, ITEMS + "a%2F.%2Fb", ""));
+    paths.assertLeftToArmeria(":status: 404", http(GET, ITEMS + "a%2F.%2Fb", "", token));
     paths(secure, protocol + "c").assertLeftToArmeria("only TLS", read);
     change(new CatalogChange.RemoveUser(name));
     paths.assertLeftToArmeria(":status: 401", read);

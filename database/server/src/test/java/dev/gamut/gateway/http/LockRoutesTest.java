@@ -63,6 +63,11 @@ final class LockRoutesTest {
   }
 
   @Test
+  void aNameMayHaveADotSegment() throws Exception {
+    assertEquals("./a", send(200, "get", "/v1/locks/.%2Fa", "").get("lock").stringValue());
+  }
+
+  @Test
   void aNameThatAPathCannotContainIsSentInBase64Url() throws Exception {
     String reason = send(400, "post", "/v1/locks/a%2F..%2Fb", "").get("reason").stringValue();
     assertTrue(reason.contains("lock names in base64url"), reason);
