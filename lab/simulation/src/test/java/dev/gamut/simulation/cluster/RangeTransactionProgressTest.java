@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -41,6 +42,7 @@ final class RangeTransactionProgressTest {
   private final MigratingCluster cluster = new MigratingCluster(3);
   private final Map<String, Integer> counts = new TreeMap<>();
   private final List<Reply> failures = new ArrayList<>();
+  private long longestScanNanos;
 
   private void create(int roundTripMillis, boolean isIndexed) {
     cluster.create(TableSpec.consensus("t").withReplicas(3).withPartitions(3));
@@ -89,9 +91,11 @@ final class RangeTransactionProgressTest {
   }
 
   private void repeatTransaction(SimulatedApplicationClient client, String name, String key) {
+    long startNanos = cluster.world.nowNanos();
     client.submit(
         new Call.Scan("t", ALL, PageRequest.first(500), ReadTerms.within(10 * SECOND)),
         scanned -> {
+          longestScanNanos = Math.max(longestScanNanos, cluster.world.nowNanos() - startNanos);
           if (!(scanned instanceof Reply.Page page)) {
             failures.add(scanned);
             return;
@@ -141,6 +145,19 @@ final class RangeTransactionProgressTest {
     }
     repeatTransaction("reader", "total");
     assertProgress(roundTripMillis, "write", "reader");
+  }
+
+  @Test
+  void aRerunDoesNotWaitForItsOwnReservationOfAnItemThatExpires() {
+    create(60, false);
+    for (int i = 0; i < 40; i++) {
+      Value value = Value.document("{}").withTtl(6_000 + 600 * i);
+      count("create", cluster.call(new Call.Put("t", Key.of("e" + i), value, ALWAYS, TERMS)));
+    }
+    repeat("write", () -> put("k"));
+    repeatTransaction("reader", "total");
+    assertProgress(60, "write", "reader");
+    assertTrue(longestScanNanos < 6 * 60_000_000L, "a scan took " + longestScanNanos + " ns");
   }
 
   @ParameterizedTest

@@ -117,6 +117,7 @@ public final class ConsensusReplica extends ProtocolEventProcessor<RaftEvent> im
     AnsweredBy answeredBy = new AnsweredBy(host.self(), this::followers);
     Transactions state = machine.transactions();
     this.locks = new LockQueue(state == null ? null : state.locks(), host::monotonicNanos);
+    items.setReservations(locks::hasReservation);
     this.writes =
         new PendingWrites(host, descriptor, machine, reader, answeredBy, locks, this::writeToLog);
     this.transactions =

@@ -88,6 +88,7 @@ public final class LocalReplica implements Replica {
     this.reader = items.reader();
     Transactions state = Objects.requireNonNull(machine.transactions());
     this.locks = new LockQueue(state.locks(), host::monotonicNanos);
+    items.setReservations(locks::hasReservation);
     this.transactions =
         new TransactionCoordinator(
             host, descriptor, state, locks, () -> closed ? 0 : 1, this::arrive);

@@ -51,6 +51,7 @@ public final class ItemExpiry {
   private @Nullable HybridTime lastApplied;
   private boolean isLogTimeOnly;
   private BooleanSupplier hasSynchronousIndexes = () -> false;
+  private BooleanSupplier hasReservation = () -> false;
   private @Nullable TransactionLocks locks;
 
   private ItemExpiry(
@@ -130,18 +131,23 @@ public final class ItemExpiry {
     hasSynchronousIndexes = isIndexed;
   }
 
+  /// Sets the test of whether a reservation for a transaction's rerun can delay a delete.
+  void setReservations(BooleanSupplier isAnyHeld) {
+    hasReservation = isAnyHeld;
+  }
+
   /// Advances the log's time past an expired item's deadline. That normally deletes the item. In a
   /// table with a synchronous index it logs an entry without effect instead, so that reads do not
   /// depend on the index's partitions. It also does so if the key is locked only against writes,
-  /// because the read may belong to the holder of that lock.
+  /// or may be reserved, because the read may belong to the holder of that lock or reservation.
   ///
   /// @param done receives null on success, and otherwise the error
   void settle(Bytes encodedKey, Item expired, Consumer<Result.@Nullable Refused> done) {
-    boolean isReadLocked =
-        isLocked(encodedKey, true)
+    boolean mayWaitForReader =
+        (isLocked(encodedKey, true) || hasReservation.getAsBoolean())
             && !isLocked(encodedKey, false)
             && host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
-    if (partition == null || !(isReadLocked || hasSynchronousIndexes.getAsBoolean())) {
+    if (partition == null || !(mayWaitForReader || hasSynchronousIndexes.getAsBoolean())) {
       delete(encodedKey, expired, done);
       return;
     }

@@ -23,6 +23,7 @@ public final class OrderedReplicaItems {
   private final @Nullable ChangeRetention retention;
   private final @Nullable MigrationSteps migration;
   private final Runnable reportState;
+  private final ItemExpiry expiry;
 
   /// Creates the readers and the background work for the items of one replica.
   ///
@@ -48,7 +49,7 @@ public final class OrderedReplicaItems {
                 descriptor.table(),
                 changes,
                 throughLog(host, descriptor, writes, isLeader, changes));
-    ItemExpiry expiry =
+    this.expiry =
         ItemExpiry.byLog(host, descriptor, () -> appliers.get().position().time(), writes);
     Transactions transactions = machine.transactions();
     if (transactions != null) {
@@ -84,6 +85,11 @@ public final class OrderedReplicaItems {
                     () ->
                         isLeader.getAsBoolean()
                             && (migration == null || !migration.isBeingFilled())));
+  }
+
+  /// Sets the test of whether keys are reserved for the rerun of a transaction.
+  public void setReservations(BooleanSupplier isAnyHeld) {
+    expiry.setReservations(isAnyHeld);
   }
 
   /// Reports the state machine's in-memory state to the simulator, which compares it between

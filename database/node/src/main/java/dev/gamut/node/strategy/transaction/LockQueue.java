@@ -258,6 +258,12 @@ public final class LockQueue {
     return new TransactionId(0, ticket, -1);
   }
 
+  /// Returns whether keys are reserved for the rerun of any transaction.
+  public boolean hasReservation() {
+    return hasReserved
+        && turns.values().stream().anyMatch(turn -> turn.reserveNanos > 0 && turn.isHeld);
+  }
+
   boolean isReserved(long ticket) {
     Turn turn = ticket == 0 || !hasReserved ? null : turns.get(reservationOf(ticket));
     return turn != null && turn.isHeld;
