@@ -487,9 +487,6 @@
                     <include>io.netty:*</include>
                     <include>tools.jackson.core:jackson-core</include>
                   </includes>
-                  <excludes>
-                    <exclude>io.netty:netty-transport-native-epoll</exclude>
-                  </excludes>
                 </artifactSet>
                 <relocations>
                   <relocation>
@@ -508,6 +505,8 @@
                       <exclude>**/module-info.class</exclude>
                       <exclude>META-INF/MANIFEST.MF</exclude>
                       <exclude>META-INF/io.netty.versions.properties</exclude>
+                      <!-- They could hide those of the host's own Netty. -->
+                      <exclude>META-INF/native/**</exclude>
                       <exclude>META-INF/native-image/**</exclude>
                       <exclude>META-INF/versions/**</exclude>
                     </excludes>

@@ -48,6 +48,12 @@ build_module() { # ARTIFACT PACKAGE MAVEN_ARGUMENT…
   # The callers find the JAR by a pattern, which would also match those of other versions.
   rm -f "$home"/*/*/target/fast/"$artifact"-*.jar
   maven -Pfast,ecosystem,'!format' -T 2 -pl ":$artifact" -am -Dtest="$tests" package "$@"
+  for jar in "$home"/*/*/target/fast/"$artifact"-*-all.jar; do
+    if [ -f "$jar" ] && python3 -m zipfile -l "$jar" | grep '^META-INF/native/.'; then
+      echo "$jar contains native libraries" >&2
+      return 1
+    fi
+  done
 }
 
 # Creates $work/venv with the Python client and other packages.
