@@ -28,6 +28,12 @@ final class DocumentEditor {
   private @Nullable String fault;
   private long work;
 
+  /// The members with the name that was located last, except the first member of the object. Each
+  /// includes the comma before it.
+  private final List<Cut> matches = new ArrayList<>();
+
+  private record Cut(int from, int to) {}
+
   /// Where a field is, or would be.
   ///
   /// @param missing how many names at the end of the path are not there; 0 if all are
@@ -157,10 +163,33 @@ final class DocumentEditor {
       fault = mismatch(path, path.segments().size(), "does not exist");
     }
     while (place != null && place.missing() == 0) {
-      splice(place.cutFrom(), place.cutTo(), Bytes.EMPTY);
       // An object can contain the name more than once.
-      place = path.segments().getLast() instanceof String ? find(path) : null;
+      boolean isName = path.segments().getLast() instanceof String;
+      if (isName && matches.size() > 1) {
+        removeMatches();
+      } else {
+        splice(place.cutFrom(), place.cutTo(), Bytes.EMPTY);
+      }
+      place = isName && fault == null ? find(path) : null;
     }
+  }
+
+  /// Removes all [#matches] in one pass. The log format counts a search for each of them.
+  private void removeMatches() {
+    int length = text.length();
+    for (Cut cut : matches.subList(1, matches.size()).reversed()) {
+      length -= cut.to() - cut.from();
+      if (!countSearch(length)) {
+        return;
+      }
+    }
+    ByteWriter out = new ByteWriter(length);
+    int kept = 0;
+    for (Cut cut : matches) {
+      out.raw(text.slice(kept, cut.from()));
+      kept = cut.to();
+    }
+    text = out.raw(text.slice(kept, text.length())).take();
   }
 
   private void put(@Nullable FieldPath path, Place place, Bytes json) {
@@ -193,14 +222,21 @@ final class DocumentEditor {
 
   /// Locates a field. Returns null, and sets the fault, if the path cannot lead to it.
   private @Nullable Place find(FieldPath path) {
-    work += text.length();
-    if (work > WORK_MAX) {
-      fault = Text.format("it has too many steps for a document of %d bytes", text.length());
+    if (!countSearch(text.length())) {
       return null;
     }
     return path.isDotted()
         ? findDotted(DocumentFieldReader.names(path.toString()))
         : findExact(path);
+  }
+
+  /// Counts a search of a document. Returns false, and sets the fault, if that exceeds the limit.
+  private boolean countSearch(int length) {
+    work += length;
+    if (work > WORK_MAX) {
+      fault = Text.format("it has too many steps for a document of %d bytes", length);
+    }
+    return work <= WORK_MAX;
   }
 
   /// Locates a path of segments, of which only a last name may be missing.
@@ -287,6 +323,7 @@ final class DocumentEditor {
     int end = start + json.position();
     boolean isFirst = true;
     Place found = null;
+    matches.clear();
     while (json.next() != '}') {
       int memberFrom = start + json.position();
       if (found != null && found.isFirst() && found.cutTo() == end) {
@@ -300,6 +337,9 @@ final class DocumentEditor {
       int to = start + json.position();
       if (isNamed) {
         found = new Place(0, from, to, isFirst, isFirst ? memberFrom : end, to);
+        if (!isFirst) {
+          matches.add(new Cut(end, to));
+        }
       }
       isFirst = false;
       end = to;
