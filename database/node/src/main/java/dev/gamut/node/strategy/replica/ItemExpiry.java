@@ -138,8 +138,8 @@ public final class ItemExpiry {
 
   /// Advances the log's time past an expired item's deadline. That normally deletes the item. In a
   /// table with a synchronous index it logs an entry without effect instead, so that reads do not
-  /// depend on the index's partitions. It also does so if the key is locked only against writes,
-  /// or may be reserved, because the read may belong to the holder of that lock or reservation.
+  /// depend on the index's partitions. It also does so if the key is locked only against writes, or
+  /// may be reserved, because the read may belong to the holder of that lock or reservation.
   ///
   /// @param done receives null on success, and otherwise the error
   void settle(Bytes encodedKey, Item expired, Consumer<Result.@Nullable Refused> done) {
