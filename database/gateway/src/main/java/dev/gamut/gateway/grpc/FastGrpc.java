@@ -145,7 +145,7 @@ public final class FastGrpc {
   }
 
   /// Returns the value of `grpc-timeout`, rounded down to milliseconds, or 0 if it is malformed.
-  private static long timeoutNanos(String header) {
+  static long timeoutNanos(String header) {
     int digits = header.length() - 1;
     if (digits < 1 || digits > TIMEOUT_DIGITS_MAX) {
       return 0;

@@ -134,12 +134,14 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
   /// Returns the timeout of the current call: its `grpc-timeout` header, up to the gateway's
   /// maximum, or `defaultNanos` if it has none.
   static long timeoutNanos(long defaultNanos) {
-    ServiceRequestContext context = ServiceRequestContext.current();
-    if (!context.request().headers().contains("grpc-timeout")) {
-      return defaultNanos;
-    }
-    long nanos = TimeUnit.MILLISECONDS.toNanos(Math.max(1, context.requestTimeoutMillis()));
-    return Math.min(nanos, GatewayClient.TIMEOUT_NANOS_MAX);
+    // Armeria's own request timeout is 0 both for a deadline of zero and for a very distant one.
+    String header = ServiceRequestContext.current().request().headers().get("grpc-timeout");
+    return header == null
+        ? defaultNanos
+        : Math.clamp(
+            FastGrpc.timeoutNanos(header),
+            TimeUnit.MILLISECONDS.toNanos(1),
+            GatewayClient.TIMEOUT_NANOS_MAX);
   }
 
   private long timeout() {

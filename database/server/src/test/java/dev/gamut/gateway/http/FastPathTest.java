@@ -211,6 +211,14 @@ final class FastPathTest {
     assertEquals("old", stored());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"2562047H", "2562048H", "99999999H"})
+  void aVeryDistantGrpcDeadlineDoesNotExpire(String timeout) {
+    PathComparison paths = paths(plain, "h2c");
+    PutRequest large = WRITE.toBuilder().setValue(value("x".repeat(500_000))).build();
+    paths.assertLeftToArmeria(GRPC_OK, grpc("Put", large, "grpc-timeout", timeout));
+  }
+
   @Test
   void unusualGrpcCallsAreLeftToArmeria() {
     PathComparison paths = paths(plain, "h2c");
