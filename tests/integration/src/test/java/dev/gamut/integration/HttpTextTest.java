@@ -170,6 +170,9 @@ final class HttpTextTest {
   void aKeyMayHaveDotSegments(String path, String key) throws Exception {
     assertEquals(200, send("PUT", items + "/" + path, "old").statusCode());
     assertEquals("old", client.get(key).text().orElse(""));
+    assertEquals("old", get(table + "/%69te%6Ds/" + path).body());
+    String reason = field(send("POST", items + "/" + path, ""), "reason");
+    assertTrue(reason.endsWith("/items/" + path.replaceAll("%2[eE]", ".")), reason);
     try (HttpClient http2 = HttpClient.newHttpClient()) {
       HttpRequest get = HttpRequest.newBuilder(URI.create(items + "/" + path + "?sort=")).build();
       for (String value : new String[] {"upgrade request", "HTTP/2 stream"}) {

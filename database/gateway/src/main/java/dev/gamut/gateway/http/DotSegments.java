@@ -1,5 +1,6 @@
 package dev.gamut.gateway.http;
 
+import dev.gamut.base.Text;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
@@ -12,6 +13,7 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Allows keys and lock names such as `./a` and `..;b` in a path.
 ///
@@ -24,7 +26,10 @@ final class DotSegments {
   private static final char MASK = '\u2024';
 
   private static final Pattern NAME =
-      Pattern.compile("(?:\\w+://[^/]*)?/+v1/+(?:tables/+[^/?]+/+items|locks)/+([^/?]+)");
+      Pattern.compile(
+          Text.format(
+              "(?:\\w+://[^/]*)?/+%s/+(?:%s/+[^/?]+/+%s|%s)/+([^/?]+)",
+              literal("v1"), literal("tables"), literal("items"), literal("locks")));
 
   /// Matches the first dot of a `.`, `.;` or `..;` segment. Armeria treats `\` like `/`.
   private static final Pattern DOT =
@@ -33,6 +38,13 @@ final class DotSegments {
           Pattern.CASE_INSENSITIVE);
 
   private DotSegments() {}
+
+  /// Returns a pattern for a word in which any character may be percent-encoded.
+  private static String literal(String word) {
+    return word.chars()
+        .mapToObj(c -> Text.format("(?:%c|(?i:%%%x))", c, c))
+        .collect(Collectors.joining());
+  }
 
   /// Masks the dot segments of the key or lock name in a request target, if it has one.
   static String mask(String target) {

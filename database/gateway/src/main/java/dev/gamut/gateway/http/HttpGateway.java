@@ -286,8 +286,7 @@ public final class HttpGateway implements AutoCloseable {
             case 503 -> Refusal.UNAVAILABLE;
             default -> status.isServerError() ? Refusal.INTERNAL : Refusal.INVALID_REQUEST;
           };
-      String path =
-          headers == null ? "" : ": " + headers.method() + " " + DotSegments.unmask(headers.path());
+      String path = headers == null ? "" : ": " + headers.method() + " " + target(context, headers);
       ApiError error =
           ApiError.of(code, status.reasonPhrase() + path + wayOut(config, status, headers));
       ResponseHeadersBuilder response =
@@ -303,6 +302,10 @@ public final class HttpGateway implements AutoCloseable {
           FlagEvaluationRoutes.errorBody(headers == null ? "" : headers.path(), error));
     }
 
+    private static String target(@Nullable ServiceRequestContext context, RequestHeaders headers) {
+      return DotSegments.unmask(context == null ? headers.path() : context.rawPath());
+    }
+
     /// Returns the advice to append to an error of the HTTP server, such as how to encode a key
     /// that a path cannot contain. Empty if there is none.
     private static String wayOut(
@@ -310,7 +313,7 @@ public final class HttpGateway implements AutoCloseable {
       boolean isItem = headers != null && headers.path().contains("/items/");
       return switch (status.code()) {
         case 400 ->
-            "; a path must not contain control characters or a '..' segment, and each %"
+            "; a path must not contain control characters or dot segments, and each %"
                 + " must be followed by two hexadecimal digits: send such keys and lock names in"
                 + " base64url, with ?encoding=base64url";
         case 404 ->
