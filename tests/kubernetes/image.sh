@@ -25,7 +25,14 @@ copy_libraries() { # ROOT FILE…
   root=$1
   shift
   ldd "$@" | sed -n 's|^\t.*[ ]\(/[^ ]*\) (.*|\1|p; s|^\t\(/[^ ]*\) (.*|\1|p' | sort -u \
-    | grep '^/\(usr/\)\?lib' | xargs cp --parents -t "$root"
+    | while read -r library; do
+      case $library in
+        "$(pwd -P)"/*) ;;
+        /lib* | /usr/lib*) cp --parents -t "$root" "$library" ;;
+        # The image lacks the loader configuration that finds a compiler's own C++ runtime.
+        *) install -D -t "$root/usr/lib" "$library" ;;
+      esac
+    done
 }
 
 commit_image() { # ROOT NAME CONFIGURATION…
