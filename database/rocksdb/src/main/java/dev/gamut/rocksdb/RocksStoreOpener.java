@@ -63,7 +63,7 @@ final class RocksStoreOpener {
   /// damaged.
   static boolean prepare(Path path, RocksConfig config) throws IOException {
     RocksEvents.checkReachable();
-    RocksDB.loadLibrary();
+    RocksLibrary.load();
     StoreRepair rescue = new StoreRepair(path, config);
     rescue.finish();
     String damage = StoreDirectory.check(path).damage();
