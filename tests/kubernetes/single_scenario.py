@@ -83,6 +83,8 @@ def run_single() -> None:
 
     step("uninstall, and install again on the same volumes")
     run("helm", "uninstall", "gamut", "--wait", "--cascade", "foreground")
+    # Helm can return earlier, and would then adopt the StatefulSet that is being deleted.
+    wait_until("the StatefulSet is deleted", lambda: not get("statefulset", "gamut"))
     release = Release("single", *options, "--set", "replicas=3")
     release.fetch_credentials("own-admin")
     release.await_healthy(3)
