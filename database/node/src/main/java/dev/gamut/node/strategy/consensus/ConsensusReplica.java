@@ -470,6 +470,7 @@ public final class ConsensusReplica extends ProtocolEventProcessor<RaftEvent> im
       trimmer.discardArchive();
       writes.leadershipLost();
       locks.endAll(ReplicaErrorResponses.notLeader(null));
+      reads.rejectConfirmed(ReplicaErrorResponses.notLeader(raft.leader()));
       replicaReads.reset();
     }
     snapshots.install(chunk, new LogRestart(chunk));

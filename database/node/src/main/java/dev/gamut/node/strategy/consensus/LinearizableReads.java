@@ -215,6 +215,13 @@ final class LinearizableReads {
     }
   }
 
+  /// Rejects the confirmed reads, because a snapshot is replacing the entries that they wait for.
+  void rejectConfirmed(Result.Refused error) {
+    List<Confirmed> waiting = List.copyOf(confirmed);
+    confirmed.clear();
+    waiting.forEach(each -> each.round().calls().forEach(call -> call.answer(error, null)));
+  }
+
   void close() {
     arrived.forEach(LinearizableReads::rejectAsStopping);
     unconfirmed
