@@ -9,6 +9,7 @@ import dev.gamut.replication.raft.message.RaftEffect;
 import dev.gamut.replication.raft.message.RaftMessage.AppendEntriesAccepted;
 import dev.gamut.replication.raft.message.RaftMessage.InstallSnapshot;
 import dev.gamut.replication.raft.message.RaftMessage.InstallSnapshotResponse;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Installs a snapshot that another replica sends in chunks. The first chunk discards the local
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// leader. Meanwhile, this replica responds to a new leader's heartbeats but not to its entries, so
 /// that leader starts no snapshot of its own. If a former leader becomes unresponsive, the receiver
 /// waits as long as the transfer has run, by default between 2 and 75 seconds. It does not wait for
-/// a process that has exited.
+/// a process that has exited, and only briefly for a sender that is the leader again.
 ///
 /// Without the vote of an installing replica, a group of two would deadlock when its leader
 /// restarted, as would a group of three in which another replica lost its log. The snapshot can be
@@ -141,6 +142,10 @@ final class SnapshotReceiver {
   }
 
   private long patienceNanos() {
+    if (installed == received && Objects.equals(sender, state.leader)) {
+      // The sender is responsive, so it has probably restarted and lost the transfer.
+      return state.config.electionTimeoutMaxNanos() + 2 * state.roundTripNanos;
+    }
     long investedNanos = Math.min(progressNanos - startNanos, state.config.snapshotTimeoutNanos());
     return Math.max(investedNanos, state.config.electionTimeoutMaxNanos());
   }
