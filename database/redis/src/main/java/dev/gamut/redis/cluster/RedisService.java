@@ -51,6 +51,7 @@ public final class RedisService {
   private final List<String> databases;
   private final PubSubBroker broker;
   private final RedisExecutorRegistry executors;
+  private final MemoryReserve reserve;
   private final Map<String, Forwarder> forwarders = new LinkedHashMap<>();
   private final Map<NodeId, Integer> ports = new TreeMap<>();
 
@@ -79,6 +80,7 @@ public final class RedisService {
     this.peers = new Peers(host, commands, new PeerListener());
     this.scripts = new PeerScriptTransfer(peers);
     this.broker = new PubSubBroker(host, peers);
+    this.reserve = new MemoryReserve(host.steps());
     this.executors = new RedisExecutorRegistry(host, peers, commands, broker, tuning);
     databases.forEach(table -> forwarders.put(table, new Forwarder(this, table)));
     ports.put(host.self(), port);
@@ -144,8 +146,10 @@ public final class RedisService {
     forwarder(ticket.table).release(ticket, wasDelivered);
   }
 
+  /// Returns the reserve for jobs that run without an executor. It is separate from that of the
+  /// executors, which hold theirs while they wait for a table to accept writes.
   MemoryReserve memoryReserve() {
-    return executors.reserve;
+    return reserve;
   }
 
   public PubSubBroker broker() {

@@ -1,12 +1,15 @@
 package dev.gamut.simulation.redis;
 
+import static dev.gamut.simulation.redis.RedisScenario.OTHER_TABLE;
 import static dev.gamut.simulation.redis.RedisScenario.SECOND;
 import static dev.gamut.simulation.redis.RedisScenario.TABLE;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Acknowledgement;
@@ -14,6 +17,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.cluster.SubmittedRedisJob;
+import dev.gamut.redis.command.ForeignWatch;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.simulation.event.LinkProfile;
@@ -123,6 +127,41 @@ final class RedisAvailabilityTest {
           assertEquals("1", other.ask("eval_ro", "return redis.call('get', 'created')", "0"));
           String denied = other.send("guest", other.command("get", "created")).received();
           assertTrue(denied.startsWith("NOPERM") || denied.startsWith("TRYAGAIN"), denied);
+        });
+  }
+
+  /// The transaction watches a key of the table that accepts no writes.
+  @Test
+  void aLargeReadDoesNotWaitForAStalledTransactionOfAnotherDatabase() {
+    RedisScenario.run(
+        it -> {
+          Gateway leader = create(it, "sync");
+          String large = "x".repeat(100_000);
+          List<String> words = new ArrayList<>(List.of("mget"));
+          for (int i = 0; i < 50; i++) {
+            words.add("large" + i);
+            Job fill = leader.command("set", words.getLast(), large);
+            for (String table : List.of(TABLE, OTHER_TABLE)) {
+              assertEquals("OK", leader.send(table, RedisHost.NODE, fill).received());
+            }
+          }
+          Job.Command mget = leader.command(words.toArray(String[]::new));
+          Gateway node =
+              it.gateway(requireNonNull(leader.service.master(OTHER_TABLE)).node().value());
+          injection(it, Fault.KILL, it.after(node)).run();
+          it.world.runFor(12 * SECOND);
+
+          ForeignWatch watch = new ForeignWatch(TABLE, Bytes.utf8("k"), Version.NONE, Bytes.EMPTY);
+          List<Job.Command> commands = List.of(mget, node.command("set", "k", "v"));
+          node.send(
+              OTHER_TABLE,
+              RedisHost.NODE,
+              new Job.Transaction(List.of(), commands, List.of(watch)));
+          it.world.runFor(SECOND / 2);
+          long startNanos = it.world.nowNanos();
+          String reply = node.send(RedisHost.NODE, mget).received();
+          assertTrue(reply.length() > 50 * large.length(), () -> reply);
+          assertTrue(it.world.nowNanos() - startNanos < 3 * SECOND);
         });
   }
 
