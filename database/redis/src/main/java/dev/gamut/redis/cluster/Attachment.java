@@ -50,6 +50,12 @@ final class Attachment {
     this.number = number;
   }
 
+  /// Returns whether a task was sent on this attachment. The gateway resends those of earlier ones,
+  /// so their outputs would be taken for those of the new copies.
+  boolean owns(RedisExecutorTask task) {
+    return task.attachment == number && task.session.equals(session);
+  }
+
   boolean hasFailed(RedisExecutorTask task) {
     return !failed.isEmpty() && failed.containsKey(task.connection);
   }

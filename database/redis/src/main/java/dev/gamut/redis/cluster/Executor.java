@@ -15,7 +15,6 @@ import dev.gamut.redis.executor.RedisTaskOutput;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -96,7 +95,7 @@ final class Executor {
               if (isRecovery && attachments.isEmpty()) {
                 stopReason = "the executor has finished a large commit";
               }
-              finish(result, List.of(), Map.of());
+              finish(result, List.of());
             });
   }
 
@@ -159,6 +158,7 @@ final class Executor {
     RedisExecutorTask task =
         new RedisExecutorTask(
             from.session,
+            from.number,
             run.number(),
             run.connection(),
             run.principal(),
@@ -232,7 +232,6 @@ final class Executor {
             maintains,
             owner.cacheBytes(),
             claim::await);
-    Map<NodeId, Attachment> recipients = new HashMap<>(attachments);
     controls = new ArrayList<>();
     isRunning = true;
     host.steps()
@@ -241,7 +240,7 @@ final class Executor {
             result -> {
               claim.release();
               maintainedNanos = maintains ? host.nanos() : maintainedNanos;
-              finish(result, taken, recipients);
+              finish(result, taken);
             });
   }
 
@@ -258,10 +257,7 @@ final class Executor {
     return taken;
   }
 
-  /// @param recipients the attachments when the group started; a later one gets its replies by
-  ///   resending
-  private void finish(
-      RedisExecutionEngine.Result result, List<Queued> taken, Map<NodeId, Attachment> recipients) {
+  private void finish(RedisExecutionEngine.Result result, List<Queued> taken) {
     isRunning = false;
     hasBacklog = result.hasBacklog();
     List<Queued> unstarted = result.isInDoubt() ? List.copyOf(queue) : List.of();
@@ -278,8 +274,8 @@ final class Executor {
     boolean hasFailures = false;
     List<Queued> woken = new ArrayList<>();
     for (RedisTaskOutput output : result.outputs()) {
-      Attachment to = recipients.get(output.task().session.node());
-      if (to != null && isAttached(to)) {
+      Attachment to = attachments.get(output.task().session.node());
+      if (to != null && to.owns(output.task())) {
         send(to, output, woken);
         hasFailures |= output instanceof RedisTaskOutput.Replied replied && replied.isFailure();
       }

@@ -93,6 +93,7 @@ final class ExecutorSessions {
           RedisExecutorTask undo =
               new RedisExecutorTask(
                   session.id,
+                  0,
                   each.number(),
                   0,
                   RedisHost.NODE,

@@ -7,6 +7,10 @@ import dev.gamut.redis.protocol.Resp;
 /// A job that an executor has received. Compared by identity.
 public final class RedisExecutorTask {
   public final ExecutorSessionId session;
+
+  /// The number of the session's attachment that sent it; 0 for the executor's own tasks.
+  public final long attachment;
+
   public final long number;
   public final long connection;
 
@@ -24,12 +28,14 @@ public final class RedisExecutorTask {
 
   public RedisExecutorTask(
       ExecutorSessionId session,
+      long attachment,
       long number,
       long connection,
       String principal,
       Job job,
       boolean isResent) {
     this.session = session;
+    this.attachment = attachment;
     this.number = number;
     this.connection = connection;
     this.principal = principal;
