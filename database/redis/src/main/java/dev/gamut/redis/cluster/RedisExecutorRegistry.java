@@ -124,7 +124,8 @@ final class RedisExecutorRegistry implements SharedExecutorState {
 
   void broken(NodeId node) {
     monitor.broken(node);
-    Set<Long> pending = opening.get(node);
+    // The next link gets a new set, because a restarted gateway reuses attachment numbers.
+    Set<Long> pending = opening.remove(node);
     if (pending != null) {
       pending.clear();
     }

@@ -36,6 +36,9 @@ final class SimulatedRedisHost implements RedisHost, RedisResourceMeter {
   /// Collects the reported problems of a test that provokes them; null if they fail the run.
   @Nullable List<String> reports;
 
+  /// Collects the results of [#findLeader] for a test that delays them, as a stalled shard does.
+  @Nullable List<Runnable> delayedLookups;
+
   private final SimulatedProcess process;
   private final Node node;
 
@@ -201,7 +204,12 @@ final class SimulatedRedisHost implements RedisHost, RedisResourceMeter {
               } else {
                 needingFullDisk.remove(partition);
               }
-              loop().post(() -> done.accept(found.leader()));
+              Runnable result = () -> done.accept(found.leader());
+              if (delayedLookups == null) {
+                loop().post(result);
+              } else {
+                delayedLookups.add(result);
+              }
             });
   }
 
