@@ -331,7 +331,10 @@ groups:
             Background work waits, and batch work soon will. Add nodes or reduce the load.
 
       - alert: GamutLoadShedding
-        expr: sum without (operation) (rate(gamut_requests_total{outcome="overloaded"}[5m])) > 0
+        # Background work, such as a migration, is also throttled on a node with spare capacity.
+        expr: >-
+          sum without (priority, cause)
+          (rate(gamut_requests_overloaded_total{priority!="background"}[5m])) > 0
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -382,8 +382,9 @@ tests:
   - name: GamutLoadShedding
     interval: 1m
     input_series:
-      - {series: 'gamut_requests_total{job="gamut", instance="a", operation="put", outcome="overloaded"}', values: 0x20 1+1x20}
-      - {series: 'gamut_requests_total{job="gamut", instance="a", operation="put", outcome="done"}', values: 0+9x40}
+      - {series: 'gamut_requests_overloaded_total{job="gamut", instance="a", priority="interactive", cause="busy"}', values: 0x20 1+1x20}
+      - {series: 'gamut_requests_overloaded_total{job="gamut", instance="b", priority="background", cause="busy"}', values: 0+9x40}
+      - {series: 'gamut_requests_total{job="gamut", instance="b", operation="read_changes", outcome="overloaded"}', values: 0+9x40}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="GamutLoadShedding", alertstate="firing"})
         eval_time: 25m
