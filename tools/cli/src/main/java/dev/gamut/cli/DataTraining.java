@@ -44,6 +44,9 @@ final class DataTraining {
   private void train() throws IOException, InterruptedException {
     int port = Training.freePort();
     launch("up --nodes 1 --secure --accept-plain --port " + port);
+    if (hasFailed) {
+      return;
+    }
     launch("table create t --replicas 1 --partitions 1 --changes 1h");
     launch("table create s --replicas 1 --partitions 1 --strategy leaderless --conflict add-wins");
     launch("index create t by-n --field n");
@@ -73,7 +76,7 @@ final class DataTraining {
             "scan t --limit 10",
             "count t",
             "query t by-n 2",
-            "watch t --from start --limit 1",
+            "watch t --from start --limit 1 --wait 30s",
             "set add s a red",
             "set list s a",
             "delete t b")) {

@@ -1,11 +1,11 @@
 package dev.gamut.cli;
 
 import dev.gamut.base.Text;
+import dev.gamut.cli.local.ScratchCluster;
 import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +19,6 @@ import picocli.CommandLine;
 final class Training {
   private static final int LINES = 5_000;
   private static final int TIMES = 5;
-  private static final int PORT_MAX = 65_000;
   private static final PrintWriter NOWHERE = new PrintWriter(Writer.nullWriter());
 
   private Training() {}
@@ -78,11 +77,9 @@ final class Training {
     run("status", "--data", data);
   }
 
-  /// One of which the next is probably free as well.
+  /// Returns the first of three consecutive free ports, for a node's native, HTTP and Redis ports.
   static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return Math.min(socket.getLocalPort(), PORT_MAX);
-    }
+    return ScratchCluster.freePorts(3);
   }
 
   private static void help(CommandLine command, List<String> path) throws IOException {

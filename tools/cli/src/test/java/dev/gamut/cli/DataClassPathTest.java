@@ -12,6 +12,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,21 @@ final class DataClassPathTest {
 
     String printed = new String(training.getInputStream().readAllBytes(), UTF_8);
     assertEquals(0, training.waitFor(), printed);
+  }
+
+  @Test
+  void theTrainingEndsIfItsNodeDoesNotStart() throws IOException, InterruptedException {
+    List<String> command = java(CLASS_PATH, DataTraining.class);
+    command.add("false");
+
+    Process training =
+        new ProcessBuilder(command).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+    try {
+      assertTrue(training.waitFor(Duration.ofSeconds(60)), "the training has not ended");
+      assertEquals(1, training.exitValue());
+    } finally {
+      training.destroyForcibly();
+    }
   }
 
   private static List<String> java(String classPath, Class<?> main) {
