@@ -332,9 +332,14 @@ groups:
 
       - alert: GamutLoadShedding
         # Background work, such as a migration, is also throttled on a node with spare capacity.
+        # The second condition covers rejections that gamut_requests_overloaded_total omits.
         expr: >-
           sum without (priority, cause)
           (rate(gamut_requests_overloaded_total{priority!="background"}[5m])) > 0
+          or
+          sum without (operation, outcome) (rate(gamut_requests_total{outcome="overloaded"}[5m]))
+          > 1.01 * sum without (priority, cause)
+          (rate(gamut_requests_overloaded_total{priority="background"}[5m]))
         for: 10m
         labels: {severity: warning}
         annotations:

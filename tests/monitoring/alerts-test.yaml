@@ -391,6 +391,18 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="GamutLoadShedding", alertstate="firing"})
         eval_time: 40m
         exp_samples: [{labels: '{instance="a"}', value: 1}]
+  - name: GamutLoadShedding covers rejections outside admission control
+    interval: 1m
+    input_series:
+      - {series: 'gamut_requests_total{job="gamut", instance="a", operation="put", outcome="overloaded"}', values: 0+1x20}
+      - {series: 'gamut_requests_overloaded_total{job="gamut", instance="a", priority="background", cause="busy"}', values: 0x20}
+      - {series: 'gamut_requests_total{job="gamut", instance="b", operation="put", outcome="overloaded"}', values: 0+5x20}
+      - {series: 'gamut_requests_total{job="gamut", instance="b", operation="read_changes", outcome="overloaded"}', values: 0+9x20}
+      - {series: 'gamut_requests_overloaded_total{job="gamut", instance="b", priority="background", cause="busy"}', values: 0+9x20}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="GamutLoadShedding", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="a"}', value: 1}, {labels: '{instance="b"}', value: 1}]
   - name: GamutJournalSyncSlow
     interval: 1m
     input_series:
