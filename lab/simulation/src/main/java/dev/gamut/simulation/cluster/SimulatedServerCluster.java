@@ -9,6 +9,7 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.model.Table;
 import dev.gamut.node.Node;
+import dev.gamut.node.NodeRemovedException;
 import dev.gamut.node.environment.NodeEnvironment;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.simulation.world.ProtocolSteps;
@@ -141,6 +142,23 @@ public final class SimulatedServerCluster {
     NodeChecks.logged(world, line);
   }
 
+  /// Like a server, a removed node shuts down gracefully if it has handed over all its replicas.
+  private void stop(SimulatedProcess process, NodeId self, Throwable cause) {
+    Node node = running.get(self);
+    if (!(cause instanceof NodeRemovedException) || node == null || !isDrained(node, self)) {
+      exit(process, cause);
+    } else if (!process.isDraining()) {
+      RemovedNodeShutdown.start(process, node, () -> exit(process, cause));
+    }
+  }
+
+  private static boolean isDrained(Node node, NodeId self) {
+    Member member = node.catalog().member(self);
+    return (member == null || member.state() == Member.State.DRAINING)
+        && node.catalog().partitionsWithReplicas().values().stream()
+            .noneMatch(partition -> partition.participants().contains(self));
+  }
+
   private void exit(SimulatedProcess process, Throwable cause) {
     if (world.hasInternalChecks()) {
       exits.fatal(process, cause);
@@ -169,7 +187,7 @@ public final class SimulatedServerCluster {
                 List.of(process.openStore(loop)),
                 recovered,
                 line -> logged(self, line),
-                cause -> exit(process, cause),
+                cause -> stop(process, self, cause),
                 () -> -1,
                 checks == null ? null : checks.watch(process.machine())));
     process.onShutdown(new GracefulShutdown(process, node));

@@ -23,6 +23,9 @@ import java.util.TreeSet;
 final class ClusterMaintenanceOperator {
   private static final long SECOND = 1_000_000_000L;
 
+  /// How long a removed node has to shut down before its machine is switched off.
+  private static final long SHUTDOWN_NANOS = 6 * SECOND;
+
   enum Kind {
     NONE,
     /// Adds a node next to another one, and then decommissions that one.
@@ -167,7 +170,7 @@ final class ClusterMaintenanceOperator {
     NodeId id = Objects.requireNonNull(leaving.id());
     if (repeat(new CatalogChange.SetMemberState(id, Member.State.DRAINING))
         && repeat(new CatalogChange.RemoveMember(id))) {
-      leaving.world().after(0, leaving::retire);
+      leaving.world().after(SHUTDOWN_NANOS, leaving::retire);
     }
   }
 

@@ -59,7 +59,7 @@ final class ConnectionAttempt {
 
   private void arrive(List<SimulatedProcess.Listener> listeners, long backNanos, long pick) {
     List<SimulatedProcess.Listener> live =
-        listeners.stream().filter(l -> l.process().isAlive()).toList();
+        listeners.stream().filter(l -> l.process().isAlive() && !l.process().isDraining()).toList();
     if (live.isEmpty()) {
       failAfter(backNanos, address + " refuses connections");
       return;

@@ -134,6 +134,13 @@ public final class SimulatedConnection implements Connection {
     }
   }
 
+  /// Delivers the other end's request to close the connection.
+  void receiveDrainNotice() {
+    if (!over) {
+      handler.draining();
+    }
+  }
+
   long number() {
     return number;
   }

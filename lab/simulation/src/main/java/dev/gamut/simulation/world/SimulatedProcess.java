@@ -39,6 +39,7 @@ public final class SimulatedProcess implements Network {
   private final BatonSteps steps = new BatonSteps();
   private Runnable shutdown = () -> {};
   private boolean alive = true;
+  private boolean isDraining;
 
   SimulatedProcess(SimulatedMachine machine, int loopCount, SeededRandom draws) {
     this.machine = machine;
@@ -124,6 +125,23 @@ public final class SimulatedProcess implements Network {
   /// connection goes to one of them.
   public void listen(String address, Loop loop, Connection.Handler handler) {
     world.network().listen(address, new Listener(this, own(loop), handler));
+  }
+
+  /// Refuses new connections, and asks the connected clients to disconnect.
+  public void drainClients() {
+    isDraining = true;
+    connections.stream()
+        .filter(each -> !each.isClientEnd())
+        .forEach(each -> each.outgoing().announceDrain());
+  }
+
+  public boolean isDraining() {
+    return isDraining;
+  }
+
+  /// Returns whether a connection that this process has accepted is still open.
+  public boolean hasClients() {
+    return connections.stream().anyMatch(each -> !each.isClientEnd());
   }
 
   record Listener(SimulatedProcess process, SimulatedLoop loop, Connection.Handler handler) {}

@@ -65,6 +65,13 @@ public final class SimulatedStream implements Event {
     add(new Segment(Bytes.EMPTY, reason));
   }
 
+  /// Asks the receiver to close the connection, after everything that was sent.
+  void announceDrain() {
+    Segment notice = new Segment(Bytes.EMPTY, null);
+    notice.isDrainNotice = true;
+    add(notice);
+  }
+
   void clear() {
     segments.clear();
     queuedBytes = 0;
@@ -143,6 +150,8 @@ public final class SimulatedStream implements Event {
   private void hand(Segment segment) {
     if (segment.end != null) {
       faults.end(target, segment.end);
+    } else if (segment.isDrainNotice) {
+      target.loop.post(target::receiveDrainNotice);
     } else if (!target.isOver()) {
       Bytes onTime = faults.arrive(target, segment.bytes);
       if (onTime != null) {
@@ -206,6 +215,7 @@ public final class SimulatedStream implements Event {
     private final @Nullable String end;
     private final long hash;
     private long arrivesAt;
+    private boolean isDrainNotice;
 
     Segment(Bytes bytes, @Nullable String end) {
       this.bytes = bytes;

@@ -47,6 +47,11 @@ public final class TappedConnections implements Connection.Handler {
     owner.nobodyThere();
   }
 
+  @Override
+  public void draining() {
+    owner.draining();
+  }
+
   /// The owner knows a connection by its identity.
   private Tapped tapped(Connection connection) {
     return connections.computeIfAbsent(connection, Tapped::new);

@@ -1,6 +1,7 @@
 package dev.gamut.simulation.world;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
@@ -49,6 +50,11 @@ class SimulatedConnectionTest {
     @Override
     public void closed(Connection closed, String reason) {
       heard.add(reason);
+    }
+
+    @Override
+    public void draining() {
+      heard.add("draining");
     }
 
     Connection connection() {
@@ -103,6 +109,24 @@ class SimulatedConnectionTest {
     world.runFor(SECOND);
     assertEquals(List.of("last", "closed by peer"), server.heard);
     assertEquals(List.of("closed here"), client.heard);
+  }
+
+  @Test
+  void aDrainingProcessNotifiesItsClientsAndRefusesNewOnes() {
+    connect();
+    SimulatedProcess process = Objects.requireNonNull(node.process());
+    server.connection().send(Bytes.utf8("last"));
+    process.drainClients();
+    world.runFor(SECOND);
+    assertEquals(List.of("last", "draining"), client.heard);
+    assertTrue(process.hasClients());
+
+    client.connection().close();
+    client.heard.clear();
+    dial("n1");
+    world.runFor(SECOND);
+    assertEquals(List.of("closed here", "n1 refuses connections"), client.heard);
+    assertFalse(process.hasClients());
   }
 
   @Test
