@@ -64,8 +64,8 @@ final class FeedTransfer {
 
   private @Nullable Frontier oldest;
 
-  /// The writes that this new replica may have omitted from its feed as too old while copying
-  /// items; null while it still omits such writes.
+  /// An upper bound on the writes that this new replica omitted from its feed as too old while
+  /// copying items; null while it still omits such writes.
   private @Nullable Frontier omitted;
 
   private List<NodeId> sources = List.of();
@@ -107,9 +107,13 @@ final class FeedTransfer {
   boolean proceed() {
     if (unappliedPages == 0 && !isDone() && replica.core().antiEntropy().isCaughtUp()) {
       if (omitted == null) {
-        stopOmitting();
-      } else if (haveSourcesSeen(omitted)) {
-        scan.proceed();
+        append(new MigrationRequest.Backfill(List.of(), null), HybridTime.ZERO);
+      } else {
+        // The bound can include dots that no source has, until the unlisted ones are resolved.
+        omitted = omitted.meet(possiblyApplied());
+        if (haveSourcesSeen(omitted)) {
+          scan.proceed();
+        }
       }
     }
     return unappliedPages == 0 && isDone();
@@ -119,10 +123,11 @@ final class FeedTransfer {
     return scan.isDone() || !feed.awaitsTransfer();
   }
 
-  private void stopOmitting() {
-    if (!replica.machine().hasUnlistedDots()) {
-      append(new MigrationRequest.Backfill(List.of(), null), HybridTime.ZERO);
-    }
+  /// Returns a superset of the writes that this replica has applied. Waiting for an exact frontier
+  /// could take forever: conditional writes reach a joining replica only through anti-entropy,
+  /// whose every round can leave new dots unlisted.
+  private Frontier possiblyApplied() {
+    return replica.machine().seen().join(replica.machine().sync().unlisted().withoutGaps());
   }
 
   private boolean haveSourcesSeen(Frontier writes) {
@@ -156,8 +161,8 @@ final class FeedTransfer {
             time,
             _ -> {
               unappliedPages--;
-              if (omitted == null && !replica.machine().hasUnlistedDots()) {
-                omitted = replica.machine().applied();
+              if (omitted == null) {
+                omitted = possiblyApplied();
               }
               var _ = proceed();
             });
