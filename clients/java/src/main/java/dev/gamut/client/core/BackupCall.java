@@ -61,6 +61,8 @@ public sealed interface BackupCall extends Call {
   /// @param settled the replicas that have finished their pending conditional writes for an earlier
   ///   page of this scan; the other replicas are asked to finish theirs first
   /// @param keys if not empty, only these encoded keys are read, in ascending order
+  /// @param isForRestore whether an item of an add-wins table also has the hidden values that reads
+  ///   will return once the later ones have expired
   record ScanReplicas(
       TableId table,
       Bytes from,
@@ -69,9 +71,10 @@ public sealed interface BackupCall extends Call {
       int countMax,
       int sizeMax,
       long timeoutNanos,
-      List<Bytes> keys)
+      List<Bytes> keys,
+      boolean isForRestore)
       implements BackupCall {
-    /// Creates a scan of all keys.
+    /// Creates a scan of all keys, which returns the items as reads do.
     public ScanReplicas(
         TableId table,
         Bytes from,
@@ -80,7 +83,13 @@ public sealed interface BackupCall extends Call {
         int countMax,
         int sizeMax,
         long timeoutNanos) {
-      this(table, from, skipped, settled, countMax, sizeMax, timeoutNanos, List.of());
+      this(table, from, skipped, settled, countMax, sizeMax, timeoutNanos, List.of(), false);
+    }
+
+    /// Returns this scan with [#isForRestore] set.
+    public ScanReplicas forRestore() {
+      return new ScanReplicas(
+          table, from, skipped, settled, countMax, sizeMax, timeoutNanos, keys, true);
     }
 
     public ScanReplicas {

@@ -98,6 +98,7 @@ public final class ClusterSnapshot implements AutoCloseable {
   }
 
   /// Returns a snapshot that can be taken even if other snapshots have reached a partition's limit.
+  /// Its items include what a restore needs; see [BackupCall.ScanReplicas#isForRestore].
   public static ClusterSnapshot forBackup(ClusterClient client) {
     return new ClusterSnapshot(client, true);
   }
@@ -139,7 +140,7 @@ public final class ClusterSnapshot implements AutoCloseable {
     if (isBackup && MergedReplicaScans.needsOthers(selected(opened.catalog(), names), members)) {
       members = client.members();
     }
-    replicas = new MergedReplicaScans(client, members, omissions);
+    replicas = new MergedReplicaScans(client, members, omissions, isBackup);
     var unused =
         touching.scheduleWithFixedDelay(
             this::touch, TOUCH_SECONDS, TOUCH_SECONDS, TimeUnit.SECONDS);

@@ -32,6 +32,7 @@ public final class MergedReplicaScans implements AutoCloseable {
   private final ClusterClient client;
   private final long timeoutNanos;
   private final SnapshotOmissions omissions;
+  private final boolean isForRestore;
 
   /// The nodes that did not respond to the last status request.
   private volatile List<NodeId> down;
@@ -46,6 +47,16 @@ public final class MergedReplicaScans implements AutoCloseable {
 
   public MergedReplicaScans(
       ClusterClient client, List<Reply.MemberStatus> members, SnapshotOmissions omissions) {
+    this(client, members, omissions, false);
+  }
+
+  /// @param isForRestore see [BackupCall.ScanReplicas#isForRestore]
+  MergedReplicaScans(
+      ClusterClient client,
+      List<Reply.MemberStatus> members,
+      SnapshotOmissions omissions,
+      boolean isForRestore) {
+    this.isForRestore = isForRestore;
     this.client = client;
     this.timeoutNanos = client.timeoutNanos();
     this.omissions = omissions;
@@ -120,10 +131,10 @@ public final class MergedReplicaScans implements AutoCloseable {
     @Override
     public Reply.@Nullable Page next(int countMax) throws ViewLostException, InterruptedException {
       for (int failures = 1; from != null; failures++) {
-        Reply reply =
-            through.ask(
-                new BackupCall.ScanReplicas(
-                    table.id(), from, skipped, settled, countMax, PAGE_BYTES, timeoutNanos));
+        var scan =
+            new BackupCall.ScanReplicas(
+                table.id(), from, skipped, settled, countMax, PAGE_BYTES, timeoutNanos);
+        Reply reply = through.ask(isForRestore ? scan.forRestore() : scan);
         ClusterSnapshot.checkReplaced(through, reply, table.name(), table.id());
         Reply.MergedPage merged = reply instanceof Reply.MergedPage page ? page : null;
         if (merged != null && table.hidesKeys()) {

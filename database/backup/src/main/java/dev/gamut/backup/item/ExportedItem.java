@@ -1,9 +1,12 @@
 package dev.gamut.backup.item;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Frontier;
 import dev.gamut.base.Json;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Value;
@@ -11,8 +14,10 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -62,6 +67,43 @@ public record ExportedItem(Key key, List<ValueWithExpiry> values, List<Version> 
             .sorted(Comparator.comparing(versions::get))
             .map(values::get)
             .toList();
+  }
+
+  /// Returns this item without the values that have expired at a time. It may have none left.
+  public ExportedItem at(long millis) {
+    return retain(i -> !values.get(i).isGoneAt(millis));
+  }
+
+  /// Returns this item with only the value that an add-wins table shows at a time, or with the
+  /// latest one if all have expired.
+  public ExportedItem winnerAt(long millis) {
+    ExportedItem unexpired = at(millis);
+    ExportedItem of = unexpired.values.isEmpty() ? this : unexpired;
+    int latest = of.versions.indexOf(Collections.max(of.versions));
+    return of.retain(i -> i == latest);
+  }
+
+  private ExportedItem retain(IntPredicate isRetained) {
+    List<Integer> indexes = IntStream.range(0, values.size()).filter(isRetained).boxed().toList();
+    return indexes.size() == values.size()
+        ? this
+        : new ExportedItem(
+            key,
+            indexes.stream().map(values::get).toList(),
+            indexes.stream().map(versions::get).toList());
+  }
+
+  /// Returns the item with its original versions and expiration times.
+  public Reply.Row toRow() {
+    List<Item.Sibling> siblings = new ArrayList<>();
+    for (int i = 0; i < values.size(); i++) {
+      ValueWithExpiry kept = values.get(i);
+      Version version = versions.get(i);
+      boolean expires = kept.isDated() && kept.deadlineMillis() != Long.MAX_VALUE;
+      long ttlMillis = expires ? kept.deadlineMillis() - version.time().millis() : 0;
+      siblings.add(new Item.Sibling(version, kept.value().withTtl(ttlMillis)));
+    }
+    return new Reply.Row(key, new Item(siblings, Frontier.EMPTY));
   }
 
   public static JsonParser parser(Bytes bytes) {

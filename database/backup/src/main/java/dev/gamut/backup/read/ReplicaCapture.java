@@ -167,7 +167,8 @@ final class ReplicaCapture implements PartitionCapture {
         batch.size(),
         PartitionRowPager.PAGE_BYTES,
         capture.calls().timeoutNanos(),
-        batch);
+        batch,
+        true);
   }
 
   @Override

@@ -70,8 +70,9 @@ public final class BackupTableReader implements AutoCloseable {
             selection,
             table,
             (item, _) -> {
-              if (!item.values().stream().allMatch(value -> value.isGoneAt(millis))) {
-                each.take(item);
+              ExportedItem unexpired = item.at(millis);
+              if (!unexpired.values().isEmpty()) {
+                each.take(unexpired);
               }
             });
   }

@@ -3,11 +3,14 @@ package dev.gamut.backup.repository;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.BackupException;
+import dev.gamut.backup.item.ExportLineWriter;
 import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.backup.repository.BackupManifestStore.Saved;
 import dev.gamut.backup.repository.BackupSelector.Selection;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.base.Bytes;
+import dev.gamut.model.ItemConversion;
+import dev.gamut.model.TableSpec;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -51,7 +54,7 @@ public final class BaseBackupFallback {
     }
   }
 
-  /// Reads each item of a selected table once, in key order.
+  /// Reads each item of a selected table once, in key order. Hidden values are omitted.
   public void read(Selection first, String name, Reader reader) throws IOException {
     ExportedItem last = null;
     for (Selection selection = first; ; ) {
@@ -64,7 +67,7 @@ public final class BaseBackupFallback {
             ExportedItem item = batch.items().get(i);
             if (read == null
                 || item.key().encodedKey(table.spec().partitionBy()).compareTo(read) > 0) {
-              reader.take(item, batch.lines().get(i));
+              deliver(item, batch.lines().get(i), table.spec(), selection, reader);
               last = item;
             }
           }
@@ -73,6 +76,18 @@ public final class BaseBackupFallback {
       } catch (BackupException failure) {
         selection = after(failure, selection);
       }
+    }
+  }
+
+  private static void deliver(
+      ExportedItem item, Bytes line, TableSpec table, Selection selection, Reader reader)
+      throws IOException {
+    if (item.values().size() > 1 && ItemConversion.hidesValues(table)) {
+      ExportedItem winner = item.winnerAt(selection.manifest().timeMillis());
+      reader.take(
+          winner, Bytes.utf8(ExportLineWriter.ofBackup(winner.toRow(), table.ttlMillis() > 0)));
+    } else {
+      reader.take(item, line);
     }
   }
 

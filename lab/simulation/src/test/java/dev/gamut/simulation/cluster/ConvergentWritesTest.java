@@ -165,8 +165,7 @@ final class ConvergentWritesTest {
                 List.of(),
                 10,
                 4_096,
-                TIMEOUT_NANOS,
-                List.of()));
+                TIMEOUT_NANOS));
     Item saved = assertInstanceOf(Reply.MergedPage.class, backup).page().rows().getFirst().item();
     assertEquals("1", saved.single().value().asText());
     assertConvergesTo("1");

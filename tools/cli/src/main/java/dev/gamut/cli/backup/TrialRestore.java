@@ -21,6 +21,7 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.model.Item;
+import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limit;
 import java.io.IOException;
@@ -102,7 +103,10 @@ final class TrialRestore {
       throws InterruptedException {
     for (int i = 0; i < saved.size(); i += BATCH) {
       List<ExportedItem> items = new ArrayList<>();
-      for (ExportedItem item : saved.subList(i, Math.min(i + BATCH, saved.size()))) {
+      long nowMillis = System.currentTimeMillis();
+      for (ExportedItem stored : saved.subList(i, Math.min(i + BATCH, saved.size()))) {
+        ExportedItem item =
+            ItemConversion.hidesValues(table.spec()) ? stored.winnerAt(nowMillis) : stored;
         if (Limit.fault(item.key()) == null) {
           items.add(item);
         } else if (!isSame(item, scan(client, table.name(), item.key()))) {

@@ -271,13 +271,34 @@ final class ReplicaMerge {
       for (int i = 0; i < all.size(); i++) {
         item = item.merge(filled(stored.get(i).get(key), all.get(i).known()));
       }
-      ConflictPolicy policy = spec.quorums().conflict();
-      Item shown = policy.shown(policy == ConflictPolicy.LAST_WRITER_WINS ? item.latest() : item);
+      Item shown = shown(item);
       if (!shown.siblings().isEmpty()) {
         rows.add(new Reply.Row(Key.fromEncodedKey(spec.partitionBy(), key), shown));
       }
     }
     return new Reply.Page(rows, end);
+  }
+
+  private Item shown(Item merged) {
+    ConflictPolicy policy = spec.quorums().conflict();
+    if (policy == ConflictPolicy.ADD_WINS && call.isForRestore()) {
+      return futureWinners(merged);
+    }
+    return policy.shown(policy == ConflictPolicy.LAST_WRITER_WINS ? merged.latest() : merged);
+  }
+
+  /// Returns the values of an add-wins item that outlive all later ones, so that each is shown at
+  /// some time.
+  private static Item futureWinners(Item merged) {
+    List<Item.Sibling> winners = new ArrayList<>();
+    for (Item left = merged; ; ) {
+      Item shown = ConflictPolicy.ADD_WINS.shown(left);
+      winners.addAll(shown.siblings());
+      if (shown.deadlineMillis() == Long.MAX_VALUE) {
+        return new Item(winners.reversed(), Frontier.EMPTY);
+      }
+      left = left.at(shown.deadlineMillis());
+    }
   }
 
   /// Returns a replica's item with its causal context extended by `known`, the writes that the

@@ -238,7 +238,7 @@ public final class ContinuousArchiver extends LogicalProcess {
     try (BackupItemReader items =
         BackupItemReader.open(new BackupChunkReader(storage), table, _ -> {})) {
       for (BackupItemReader.Batch batch = items.next(); batch != null; batch = items.next()) {
-        batch.items().forEach(item -> rows.add(RestorePointChecks.row(item)));
+        batch.items().forEach(item -> rows.add(item.toRow()));
       }
     }
     return rows;

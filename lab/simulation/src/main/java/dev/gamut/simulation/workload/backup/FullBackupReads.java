@@ -64,13 +64,14 @@ record FullBackupReads(ClusterClient calls) {
     for (Bytes from = partition.from(); from != null; ) {
       Call scan =
           new BackupCall.ScanReplicas(
-              table.id(),
-              from,
-              List.of(),
-              settled,
-              PAGE_COUNT,
-              PAGE_BYTES,
-              LogicalProcess.SECOND / 2);
+                  table.id(),
+                  from,
+                  List.of(),
+                  settled,
+                  PAGE_COUNT,
+                  PAGE_BYTES,
+                  LogicalProcess.SECOND / 2)
+              .forRestore();
       if (!(calls.ask(scan) instanceof Reply.MergedPage merged) || !merged.isComplete()) {
         return false;
       }

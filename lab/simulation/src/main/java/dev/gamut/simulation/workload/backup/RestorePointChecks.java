@@ -3,18 +3,13 @@ package dev.gamut.simulation.workload.backup;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import dev.gamut.backup.item.ExportedItem;
-import dev.gamut.backup.item.ValueWithExpiry;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.RestorePoint;
-import dev.gamut.base.Frontier;
 import dev.gamut.base.Invariant;
-import dev.gamut.base.Version;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.simulation.workload.transaction.TransactionUsers;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -85,20 +80,5 @@ final class RestorePointChecks {
                 "a restore point has each key once: %s",
                 row.key()));
     return items;
-  }
-
-  /// Returns an item with its original versions.
-  static Reply.Row row(ExportedItem item) {
-    List<Item.Sibling> siblings = new ArrayList<>();
-    for (int i = 0; i < item.values().size(); i++) {
-      ValueWithExpiry kept = item.values().get(i);
-      Version version = item.versions().get(i);
-      boolean expires = kept.isDated() && kept.deadlineMillis() != Long.MAX_VALUE;
-      siblings.add(
-          new Item.Sibling(
-              version,
-              kept.value().withTtl(expires ? kept.deadlineMillis() - version.time().millis() : 0)));
-    }
-    return new Reply.Row(item.key(), new Item(siblings, Frontier.EMPTY));
   }
 }

@@ -15,6 +15,7 @@ import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.generator.ContractLoadGenerator;
 import dev.gamut.contract.history.ContractExchange;
 import dev.gamut.contract.history.TableCallHistory;
+import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.node.statemachine.ReplicaLimits;
@@ -61,6 +62,7 @@ final class ContractLoad implements ContractTarget {
   private final SimulatedWorld world;
   private final RunParameters shape;
   private final LimitFailures failures;
+  private final boolean hidesValues;
   private final ContractTestPlan plan;
   private final List<ContractExchange> restores = new ArrayList<>();
   private List<ContractDriver> drivers;
@@ -79,6 +81,7 @@ final class ContractLoad implements ContractTarget {
     this.process = process;
     this.shape = shape;
     failures = new LimitFailures(limits, shape.strategy().ordersWrites());
+    hidesValues = ConflictPolicy.ADD_WINS.label().equals(options.get("conflict"));
     this.drivers = drivers;
     world = process.seat.process().machine().world();
     plan =
@@ -144,7 +147,7 @@ final class ContractLoad implements ContractTarget {
     Request read = new Request.Read(table(), Request.Path.SNAPSHOT, List.of(), "", "", 0, null);
     return restored -> {
       List<ContractResult.Item> rows = new ArrayList<>();
-      restored.forEach((key, item) -> rows.add(row(key, item.at(startMillis))));
+      restored.forEach((key, item) -> rows.add(row(key, shown(item.at(startMillis)))));
       restores.add(
           new ContractExchange(
               "restore point",
@@ -156,6 +159,11 @@ final class ContractLoad implements ContractTarget {
               nanoTime(),
               null));
     };
+  }
+
+  /// A backup of an add-wins table includes hidden values.
+  private Item shown(Item item) {
+    return hidesValues ? ConflictPolicy.ADD_WINS.shown(item) : item;
   }
 
   private static ContractResult.Item row(Key key, Item item) {
