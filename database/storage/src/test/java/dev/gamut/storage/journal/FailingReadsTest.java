@@ -1,6 +1,8 @@
 package dev.gamut.storage.journal;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,9 +14,12 @@ import dev.gamut.storage.disk.DiskFaults;
 import dev.gamut.storage.disk.MemoryDisk;
 import dev.gamut.storage.journal.segment.JournalConfig;
 import dev.gamut.storage.journal.segment.JournalReadException;
+import dev.gamut.storage.journal.segment.SegmentFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /// A disk whose reads fail while its writes succeed.
@@ -50,7 +55,64 @@ final class FailingReadsTest {
     disk.list().forEach(name -> disk.makeUnreadable(name, unusedSector));
     assertThrows(JournalReadException.class, this::open);
     disk.zeroUnreadable();
-    assertEquals(List.of(ENTRY), open().readNow(GROUP, 1, 2, 100));
+    RecoveredJournal recovered = recover();
+    assertEquals(List.of(ENTRY), recovered.journal().readNow(GROUP, 1, 2, 100));
+    assertEquals(List.of(), recovered.report().damage());
+  }
+
+  @Test
+  void zerosInPlaceOfTheLastBatchMakeEveryGroupSuspect() throws IOException {
+    failToOpenAtLastBatch();
+    for (String name : segmentNames()) {
+      try (var file = disk.open(name)) {
+        file.write(SECTOR, new byte[SEGMENT - SECTOR], 0, SEGMENT - SECTOR);
+        file.sync();
+      }
+    }
+
+    for (int start = 0; start < 2; start++) {
+      RecoveredJournal recovered = recover();
+      RecoveredGroup group = requireNonNull(recovered.groups().get(GROUP));
+      assertEquals(1, group.lastIndex());
+      assertTrue(group.suspect());
+      assertFalse(group.damaged(), recovered.report().toString());
+    }
+  }
+
+  @Test
+  void aSectorThatBecomesReadableAgainCastsNoSuspicion() throws IOException {
+    failToOpenAtLastBatch();
+    RecoveredGroup group = requireNonNull(recover().groups().get(GROUP));
+    assertEquals(2, group.lastIndex());
+    assertFalse(group.suspect());
+    assertEquals(segmentNames(), disk.list());
+  }
+
+  /// Appends an entry that ends in the second sector, which is unreadable during one recovery.
+  private void failToOpenAtLastBatch() throws IOException {
+    appender.entry(GROUP, 2, Bytes.utf8("x".repeat(SECTOR)));
+    appender.commit(() -> {});
+    world.settle(10 * PROBE_NANOS);
+    Map<String, byte[]> contents = new TreeMap<>();
+    for (String name : segmentNames()) {
+      contents.put(name, new byte[SECTOR]);
+      try (var file = disk.open(name)) {
+        int _ = file.read(SECTOR, contents.get(name), 0, SECTOR);
+      }
+      disk.makeUnreadable(name, 1);
+    }
+    assertThrows(JournalReadException.class, this::open);
+    disk.zeroUnreadable();
+    for (Map.Entry<String, byte[]> each : contents.entrySet()) {
+      try (var file = disk.open(each.getKey())) {
+        file.write(SECTOR, each.getValue(), 0, SECTOR);
+        file.sync();
+      }
+    }
+  }
+
+  private List<String> segmentNames() throws IOException {
+    return disk.list().stream().filter(name -> SegmentFiles.slot(name).isPresent()).toList();
   }
 
   @Test
@@ -102,10 +164,14 @@ final class FailingReadsTest {
   }
 
   private Journal open() throws IOException {
+    return recover().journal();
+  }
+
+  private RecoveredJournal recover() throws IOException {
     var dependencies =
         new Journal.Dependencies(
             disk, world.worker(), world.worker(), world.clock(), RandomSource.seeded(1));
-    return Journal.open(dependencies, CONFIG, Bytes::length).journal();
+    return Journal.open(dependencies, CONFIG, Bytes::length);
   }
 
   private final class Listener implements JournalListener {

@@ -63,6 +63,10 @@ final class SimulatedNodeExitCheck {
     try {
       boot.boot(process);
     } catch (Exception e) {
+      if (e instanceof JournalReadException) {
+        // A node does not start with an unreadable sector, so its operator makes a rescue copy.
+        process.machine().hardware().zeroUnreadable();
+      }
       exit(process, e, e instanceof IOException && explainsFailedStart(process, e));
     }
   }
@@ -84,10 +88,6 @@ final class SimulatedNodeExitCheck {
               () -> {
                 throw new AssertionError(message, cause);
               });
-    }
-    if (cause instanceof JournalReadException) {
-      // A node does not start with an unreadable sector, so its operator makes a rescue copy.
-      process.machine().hardware().zeroUnreadable();
     }
     boolean wasAlive = process.isAlive();
     process.exit(cause.toString());

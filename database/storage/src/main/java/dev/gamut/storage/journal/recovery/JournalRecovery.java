@@ -10,6 +10,7 @@ import dev.gamut.storage.journal.segment.JournalConfig;
 import dev.gamut.storage.journal.segment.JournalFormat;
 import dev.gamut.storage.journal.segment.JournalFormat.SegmentHeader;
 import dev.gamut.storage.journal.segment.JournalIndex;
+import dev.gamut.storage.journal.segment.JournalReadException;
 import dev.gamut.storage.journal.segment.JournalTail;
 import dev.gamut.storage.journal.segment.Segment;
 import dev.gamut.storage.journal.segment.SegmentFiles;
@@ -32,6 +33,7 @@ public final class JournalRecovery {
   private final long newJournal;
   private final ImageBuffer images = new ImageBuffer();
   private final SegmentSearch search;
+  private final UnreadableSectors unreadable;
 
   /// The result of opening a journal.
   public record Result(JournalParts opened, List<GroupLog> newlyDamaged, RecoveryReport report) {}
@@ -82,6 +84,7 @@ public final class JournalRecovery {
     this.epochs = epochs;
     this.newJournal = newJournal;
     this.search = new SegmentSearch(disk, images);
+    this.unreadable = new UnreadableSectors(disk);
   }
 
   /// Returns whether any segment is in use. If none is, opening the journal starts an empty one.
@@ -104,6 +107,19 @@ public final class JournalRecovery {
   }
 
   public Result run() throws IOException {
+    try {
+      return recover();
+    } catch (JournalReadException failure) {
+      try {
+        unreadable.record();
+      } catch (IOException e) {
+        failure.addSuppressed(e);
+      }
+      throw failure;
+    }
+  }
+
+  private Result recover() throws IOException {
     search.find();
     long journal = search.journalOf(newJournal);
     SegmentFiles files = new SegmentFiles(disk, journal);
@@ -149,6 +165,9 @@ public final class JournalRecovery {
         new JournalScan(segments.list(), previousEnds, opened.journal(), replay, images);
     if (count > 0) {
       int counting = scan.run();
+      if (counting > 0 && mayHaveLostEnd(segments.list().get(counting - 1), scan, oldest)) {
+        replay.doubtfulEnd();
+      }
       while (segments.count() > counting || (segments.count() > 0 && isUnused(segments.active()))) {
         segments.removeActive();
       }
@@ -165,6 +184,13 @@ public final class JournalRecovery {
       }
     }
     return scan;
+  }
+
+  private boolean mayHaveLostEnd(Segment last, JournalScan scan, int oldest) throws IOException {
+    boolean wasInDoubt = unreadable.wereZeroed(search.names(), oldest);
+    List<Segment> files = search.found().stream().map(Found::segment).toList();
+    long reach = last.end + scan.tornBytes() + JournalFormat.BATCH_HEADER_SIZE;
+    return unreadable.judge(files, last, reach) || wasInDoubt;
   }
 
   /// The oldest segment as what counts of the log states it. What does not count may have stated a
