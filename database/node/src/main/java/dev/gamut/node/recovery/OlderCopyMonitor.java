@@ -172,7 +172,16 @@ public final class OlderCopyMonitor {
       isRecovering = true;
       replicas.markOlderCopy();
     }
+    if (mayHaveLostEnd() && !startedEmpty) {
+      isolatedFromNanos = first.monotonicNanos() + ISOLATION_NANOS;
+      pendingStart = done;
+      recoverFromOlderCopy(
+          note.isRecovering() ? note.rollback() : DiskRollback.NONE,
+          "zeros have replaced an unreadable sector at the end of this node's journal");
+      return;
+    }
     if (startedEmpty) {
+      forgetLostEnd();
       supersede();
     } else {
       isolatedFromNanos = first.monotonicNanos() + ISOLATION_NANOS;
@@ -186,6 +195,18 @@ public final class OlderCopyMonitor {
           first
               .loop()
               .schedule(first.monotonicNanos() + PEER_WAIT_NANOS.get(), this::startReplicas);
+    }
+  }
+
+  /// Returns whether this disk is a rescue copy that may lack the latest writes, although no peer
+  /// may know of them.
+  private boolean mayHaveLostEnd() {
+    return world.recovered().report().mayHaveLostEnd();
+  }
+
+  private void forgetLostEnd() {
+    if (mayHaveLostEnd()) {
+      world.recovered().journal().forgetLostEnd(first.loop());
     }
   }
 
@@ -402,10 +423,14 @@ public final class OlderCopyMonitor {
   }
 
   private void recoverFromOlderCopy(DiskRollback rollback) {
-    String reason =
+    recoverFromOlderCopy(
+        rollback,
         "this node's disk was reverted to an older copy or has lost its latest writes: "
             + (rollback.witnesses().isEmpty() ? "another node" : rollback.witnesses().getFirst())
-            + " has seen a later state";
+            + " has seen a later state");
+  }
+
+  private void recoverFromOlderCopy(DiskRollback rollback, String reason) {
     first.event(
         LogLine.of(
             "older-copy",
@@ -431,6 +456,7 @@ public final class OlderCopyMonitor {
         new OlderCopyRecord(startPosition.generation(), OlderCopyRecord.RECOVERING, rollback),
         () -> {
           if (pendingStart != null) {
+            forgetLostEnd();
             replicas.markOlderCopy();
             replicas.setRollback(rollback);
             identified();

@@ -57,11 +57,11 @@ final class FailingReadsTest {
     disk.zeroUnreadable();
     RecoveredJournal recovered = recover();
     assertEquals(List.of(ENTRY), recovered.journal().readNow(GROUP, 1, 2, 100));
-    assertEquals(List.of(), recovered.report().damage());
+    assertFalse(recovered.report().mayHaveLostEnd());
   }
 
   @Test
-  void zerosInPlaceOfTheLastBatchMakeEveryGroupSuspect() throws IOException {
+  void zerosInPlaceOfTheLastBatchAreReportedUntilTheyAreForgotten() throws IOException {
     failToOpenAtLastBatch();
     for (String name : segmentNames()) {
       try (var file = disk.open(name)) {
@@ -74,18 +74,29 @@ final class FailingReadsTest {
       RecoveredJournal recovered = recover();
       RecoveredGroup group = requireNonNull(recovered.groups().get(GROUP));
       assertEquals(1, group.lastIndex());
-      assertTrue(group.suspect());
+      assertTrue(recovered.report().mayHaveLostEnd());
       assertFalse(group.damaged(), recovered.report().toString());
     }
+    open().forgetLostEnd(loop);
+    world.settle(PROBE_NANOS);
+    assertFalse(recover().report().mayHaveLostEnd());
   }
 
   @Test
-  void aSectorThatBecomesReadableAgainCastsNoSuspicion() throws IOException {
+  void aSectorThatBecomesReadableAgainIsNoLoss() throws IOException {
     failToOpenAtLastBatch();
-    RecoveredGroup group = requireNonNull(recover().groups().get(GROUP));
-    assertEquals(2, group.lastIndex());
-    assertFalse(group.suspect());
+    RecoveredJournal recovered = recover();
+    assertEquals(2, requireNonNull(recovered.groups().get(GROUP)).lastIndex());
+    assertFalse(recovered.report().mayHaveLostEnd());
     assertEquals(segmentNames(), disk.list());
+  }
+
+  @Test
+  void theErrorWarnsIfTheSectorsCannotBeRecorded() throws IOException {
+    disk.list().forEach(name -> disk.makeUnreadable(name, 1));
+    disk.setCapacity(0);
+    String message = String.valueOf(assertThrows(JournalReadException.class, this::open));
+    assertTrue(message.contains("could not be recorded"), message);
   }
 
   /// Appends an entry that ends in the second sector, which is unreadable during one recovery.

@@ -1,6 +1,7 @@
 package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -77,7 +78,7 @@ final class MoveUnderConditionalWritesTest {
   }
 
   private PartitionDescriptor partition() {
-    return servers.cluster.latest().table("t").partitions().getFirst();
+    return requireNonNull(servers.cluster.latest().table("t")).partitions().getFirst();
   }
 
   private void put(int number, Condition condition) {

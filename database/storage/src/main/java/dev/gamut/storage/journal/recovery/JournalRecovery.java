@@ -57,13 +57,16 @@ public final class JournalRecovery {
   /// @param tornBytes dropped behind the last whole batch: never acknowledged
   /// @param damage what was durable and is bad or missing, a line each, for people
   /// @param unexplained a bad place may have held records of groups that nothing else mentions
+  /// @param mayHaveLostEnd whether a rescue copy may have removed the last batches; see
+  ///   [UnreadableSectors]
   public record RecoveryReport(
       int segments,
       long batches,
       long records,
       long tornBytes,
       List<String> damage,
-      boolean unexplained) {
+      boolean unexplained,
+      boolean mayHaveLostEnd) {
     public RecoveryReport {
       damage = List.copyOf(damage);
     }
@@ -113,7 +116,7 @@ public final class JournalRecovery {
       try {
         unreadable.record();
       } catch (IOException e) {
-        failure.addSuppressed(e);
+        throw failure.unrecorded(e);
       }
       throw failure;
     }
@@ -145,7 +148,8 @@ public final class JournalRecovery {
             replay.records(),
             scan.tornBytes(),
             replay.damage(),
-            replay.isUnexplained());
+            replay.isUnexplained(),
+            unreadable.mayHaveLostEnd());
     return new Result(opened, newlyDamaged, report);
   }
 
@@ -165,8 +169,12 @@ public final class JournalRecovery {
         new JournalScan(segments.list(), previousEnds, opened.journal(), replay, images);
     if (count > 0) {
       int counting = scan.run();
-      if (counting > 0 && mayHaveLostEnd(segments.list().get(counting - 1), scan, oldest)) {
-        replay.doubtfulEnd();
+      if (counting > 0) {
+        Segment last = segments.list().get(counting - 1);
+        unreadable.compareWithEnd(
+            search.found().stream().map(Found::segment).toList(),
+            last,
+            last.end + scan.tornBytes() + JournalFormat.BATCH_HEADER_SIZE);
       }
       while (segments.count() > counting || (segments.count() > 0 && isUnused(segments.active()))) {
         segments.removeActive();
@@ -184,13 +192,6 @@ public final class JournalRecovery {
       }
     }
     return scan;
-  }
-
-  private boolean mayHaveLostEnd(Segment last, JournalScan scan, int oldest) throws IOException {
-    boolean wasInDoubt = unreadable.wereZeroed(search.names(), oldest);
-    List<Segment> files = search.found().stream().map(Found::segment).toList();
-    long reach = last.end + scan.tornBytes() + JournalFormat.BATCH_HEADER_SIZE;
-    return unreadable.judge(files, last, reach) || wasInDoubt;
   }
 
   /// The oldest segment as what counts of the log states it. What does not count may have stated a

@@ -71,11 +71,6 @@ public final class JournalReplay {
     damage.add(what);
   }
 
-  /// Notes that the last batches of an earlier process may be lost without a trace.
-  void doubtfulEnd() {
-    damage.add("an unreadable sector at the end of the log was replaced by zeros");
-  }
-
   void record(byte[] bytes, int at, long place) {
     records++;
     JournalRecordKind kind = JournalRecordKind.of(JournalFormat.kindCode(bytes, at));

@@ -14,12 +14,30 @@ public final class JournalReadException extends IOException {
   public static final int RETRIES_MAX = 20;
 
   public JournalReadException(int slot, IOException cause) {
+    this(SegmentFiles.name(slot), cause);
+  }
+
+  public JournalReadException(String file, IOException cause) {
     super(
-        SegmentFiles.name(slot)
+        file
             + " cannot be read: "
             + cause.getMessage()
             + ". Nothing was discarded. Correct the cause and restart; if the disk is faulty, see"
             + " docs/how-to/operate/recover.md",
         cause);
+  }
+
+  private JournalReadException(JournalReadException first, IOException recording) {
+    super(
+        first.getMessage()
+            + ". The unreadable sectors could not be recorded, so a rescue copy could lose the"
+            + " latest writes undetected: "
+            + recording.getMessage(),
+        first.getCause());
+  }
+
+  /// Returns this exception with a warning that the unreadable sectors could not be recorded.
+  public JournalReadException unrecorded(IOException cause) {
+    return new JournalReadException(this, cause);
   }
 }

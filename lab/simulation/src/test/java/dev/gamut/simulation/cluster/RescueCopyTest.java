@@ -1,0 +1,120 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.io.Disk;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.model.Member;
+import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.event.FaultKind;
+import dev.gamut.simulation.event.FaultMix;
+import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.storage.disk.MemoryDisk;
+import dev.gamut.storage.journal.segment.SegmentFiles;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Two of three nodes acknowledge a write. One stops, and the other starts from a rescue copy that
+/// has zeros in place of the write. It must not form a quorum with the third node.
+final class RescueCopyTest {
+  private static final int SECTOR = 512;
+
+  /// @param isNew whether the zeros also cover the first records of the replica
+  @ParameterizedTest
+  @CsvSource({"false, false, 1", "true, false, 1", "false, true, 3", "false, true, 5"})
+  void anAcknowledgedWriteSurvives(boolean isLeaderless, boolean isNew, long seed)
+      throws IOException {
+    // The negligible rate of the fault permits the damage, and the node's exit because of it.
+    MigratingCluster servers =
+        new MigratingCluster(3, seed, FaultMix.quiet().with(FaultKind.SECTOR_UNREADABLE, 1e-9));
+    List<NodeId> nodes = servers.catalog().members().stream().map(Member::id).toList();
+    NodeId rescued = nodes.stream().filter(servers.cluster::mayLose).findFirst().orElseThrow();
+    List<NodeId> others = nodes.stream().filter(node -> !node.equals(rescued)).toList();
+    NodeId witness = others.getFirst();
+    NodeId absent = others.getLast();
+    SimulatedMachine machine = servers.machine(rescued);
+
+    servers.world.runFor(5 * SECOND);
+    Map<String, byte[]> before = segments(machine.hardware());
+    TableSpec table = isLeaderless ? TableSpec.leaderless("t") : TableSpec.consensus("t");
+    servers.create(table.withReplicas(3).withPartitions(1));
+    servers.world.runFor(isNew ? SECOND / 200 : 5 * SECOND);
+    servers.stop(absent);
+    if (!isNew) {
+      servers.world.runFor(10 * SECOND);
+      before = segments(machine.hardware());
+    }
+    assertTrue(putIfAbsent(servers, "first"));
+    servers.world.runFor(SECOND / 50);
+    servers.stop(witness);
+    machine.crash();
+    makeChangesUnreadable(machine.hardware(), before);
+
+    start(servers, rescued);
+    start(servers, absent);
+    servers.world.runFor(20 * SECOND);
+    assertFalse(putIfAbsent(servers, "second"));
+
+    start(servers, witness);
+    servers.world.runFor(40 * SECOND);
+    Reply reply = servers.call(new Call.Get("t", Key.of("k"), ReadTerms.within(5 * SECOND)));
+    Item item = requireNonNull(assertInstanceOf(Reply.Read.class, reply).item());
+    assertEquals(
+        List.of("first"), item.siblings().stream().map(each -> each.value().asText()).toList());
+    assertEquals(List.copyOf(segments(machine.hardware()).keySet()), machine.hardware().list());
+  }
+
+  private static boolean putIfAbsent(MigratingCluster servers, String text) {
+    return SimulatedColocatedClient.isApplied(
+        servers.call(MigratingCluster.put("t", "k", text, new Condition.Absent())));
+  }
+
+  private static void start(MigratingCluster servers, NodeId node) {
+    servers.machine(node).supervise(true);
+    servers.machine(node).restart();
+  }
+
+  private static Map<String, byte[]> segments(MemoryDisk disk) throws IOException {
+    Map<String, byte[]> contents = new TreeMap<>();
+    for (String name : disk.list()) {
+      if (SegmentFiles.slot(name).isPresent()) {
+        try (Disk.File file = disk.open(name)) {
+          byte[] bytes = new byte[(int) file.size()];
+          int _ = file.read(0, bytes, 0, bytes.length);
+          contents.put(name, bytes);
+        }
+      }
+    }
+    return contents;
+  }
+
+  private static void makeChangesUnreadable(MemoryDisk disk, Map<String, byte[]> before)
+      throws IOException {
+    segments(disk)
+        .forEach(
+            (name, now) -> {
+              byte[] old = before.getOrDefault(name, new byte[now.length]);
+              for (int at = 0; at < now.length; at += SECTOR) {
+                if (!Arrays.equals(old, at, at + SECTOR, now, at, at + SECTOR)) {
+                  disk.makeUnreadable(name, at / SECTOR);
+                }
+              }
+            });
+  }
+}
