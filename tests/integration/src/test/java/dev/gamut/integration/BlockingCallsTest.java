@@ -121,6 +121,11 @@ final class BlockingCallsTest {
     Map<Method, BlockedCall> started = new LinkedHashMap<>();
     waiting(ALL)
         .forEach(method -> started.put(method, BlockedCall.start(() -> calls.call(method))));
+    // If starting the calls took seconds, this one has already reported the node as unresponsive.
+    started
+        .entrySet()
+        .removeIf(
+            each -> each.getKey().getName().equals("status") && each.getValue().ended().isDone());
     end.run();
     started.forEach((method, call) -> expect(method, during, call.outcome()));
     ALL.forEach(
