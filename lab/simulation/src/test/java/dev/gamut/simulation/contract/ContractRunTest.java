@@ -45,6 +45,8 @@ final class ContractRunTest {
     for (int seed = 1; seed <= 3; seed++) {
       runs.add(
           new ContractRun(seed, Map.of("strategy", "single-leader", "acknowledge", "async"), true));
+    }
+    for (int seed = 1; seed <= 8; seed++) {
       runs.add(new ContractRun(seed, Map.of("conflict", "last-writer-wins"), true));
     }
     for (int seed = 1; seed <= CONSTRAINT_SEEDS; seed++) {
