@@ -172,16 +172,7 @@ public final class OlderCopyMonitor {
       isRecovering = true;
       replicas.markOlderCopy();
     }
-    if (mayHaveLostEnd() && !startedEmpty) {
-      isolatedFromNanos = first.monotonicNanos() + ISOLATION_NANOS;
-      pendingStart = done;
-      recoverFromOlderCopy(
-          note.isRecovering() ? note.rollback() : DiskRollback.NONE,
-          "zeros have replaced an unreadable sector at the end of this node's journal");
-      return;
-    }
     if (startedEmpty) {
-      forgetLostEnd();
       supersede();
     } else {
       isolatedFromNanos = first.monotonicNanos() + ISOLATION_NANOS;
@@ -195,18 +186,6 @@ public final class OlderCopyMonitor {
           first
               .loop()
               .schedule(first.monotonicNanos() + PEER_WAIT_NANOS.get(), this::startReplicas);
-    }
-  }
-
-  /// Returns whether this disk is a rescue copy that may lack the latest writes, although no peer
-  /// may know of them.
-  private boolean mayHaveLostEnd() {
-    return world.recovered().report().mayHaveLostEnd();
-  }
-
-  private void forgetLostEnd() {
-    if (mayHaveLostEnd()) {
-      world.recovered().journal().forgetLostEnd(first.loop());
     }
   }
 
@@ -423,14 +402,10 @@ public final class OlderCopyMonitor {
   }
 
   private void recoverFromOlderCopy(DiskRollback rollback) {
-    recoverFromOlderCopy(
-        rollback,
+    String reason =
         "this node's disk was reverted to an older copy or has lost its latest writes: "
             + (rollback.witnesses().isEmpty() ? "another node" : rollback.witnesses().getFirst())
-            + " has seen a later state");
-  }
-
-  private void recoverFromOlderCopy(DiskRollback rollback, String reason) {
+            + " has seen a later state";
     first.event(
         LogLine.of(
             "older-copy",
@@ -456,7 +431,6 @@ public final class OlderCopyMonitor {
         new OlderCopyRecord(startPosition.generation(), OlderCopyRecord.RECOVERING, rollback),
         () -> {
           if (pendingStart != null) {
-            forgetLostEnd();
             replicas.markOlderCopy();
             replicas.setRollback(rollback);
             identified();

@@ -30,7 +30,7 @@ final class EventLogTest {
   void damageAndAFullDiskAreWarningsThatNameTheDirectory() {
     log.tell("no-room reason=\"journal: RESERVE\"");
     log.tell("replica-quarantined partition=p3");
-    log.recovered(new RecoveryReport(1, 2, 3, 0, List.of("journal-000001 at 512"), false, false));
+    log.recovered(new RecoveryReport(1, 2, 3, 0, List.of("journal-000001 at 512"), false));
     assertEquals(
         List.of(
             "WARN no-room reason=\"journal: RESERVE\" data=n1/data",
@@ -44,7 +44,7 @@ final class EventLogTest {
   void whatIsAsItShouldBeIsNotAWarning() {
     log.tell("serving");
     log.tell("mode-changed mode=serving");
-    log.recovered(new RecoveryReport(1, 2, 3, 0, List.of(), false, false));
+    log.recovered(new RecoveryReport(1, 2, 3, 0, List.of(), false));
     assertEquals(
         List.of(
             "INFO serving",

@@ -12,7 +12,6 @@ import dev.gamut.storage.journal.GroupCommit.GroupCommitResult;
 import dev.gamut.storage.journal.recovery.JournalRecovery;
 import dev.gamut.storage.journal.recovery.JournalRecovery.EntryEpoch;
 import dev.gamut.storage.journal.recovery.JournalRecovery.JournalParts;
-import dev.gamut.storage.journal.recovery.UnreadableSectors;
 import dev.gamut.storage.journal.segment.GroupLog;
 import dev.gamut.storage.journal.segment.GroupLog.LogConsumer;
 import dev.gamut.storage.journal.segment.JournalConfig;
@@ -115,18 +114,6 @@ public final class Journal implements AutoCloseable {
   private static RecoveredGroup recovered(GroupLog log, boolean suspect) {
     return new RecoveredGroup(
         idOf(log), log.state, log.first(), log.last(), log.damaged, suspect, log.takeEpochs());
-  }
-
-  /// Stops later recoveries from reporting that a rescue copy may have removed the last batches. If
-  /// this fails, the next one reports it again.
-  public void forgetLostEnd(Loop replyTo) {
-    dependencies.reader.submit(
-        () -> {
-          new UnreadableSectors(dependencies.disk).forgetLostEnd();
-          return true;
-        },
-        replyTo,
-        _ -> {});
   }
 
   /// Creates a loop's appender. Must be called once, on that loop.

@@ -57,11 +57,11 @@ final class FailingReadsTest {
     disk.zeroUnreadable();
     RecoveredJournal recovered = recover();
     assertEquals(List.of(ENTRY), recovered.journal().readNow(GROUP, 1, 2, 100));
-    assertFalse(recovered.report().mayHaveLostEnd());
+    assertEquals(List.of(), recovered.report().damage());
   }
 
   @Test
-  void zerosInPlaceOfTheLastBatchAreReportedUntilTheyAreForgotten() throws IOException {
+  void zerosInPlaceOfTheLastBatchMakeEveryGroupSuspect() throws IOException {
     failToOpenAtLastBatch();
     for (String name : segmentNames()) {
       try (var file = disk.open(name)) {
@@ -74,12 +74,10 @@ final class FailingReadsTest {
       RecoveredJournal recovered = recover();
       RecoveredGroup group = requireNonNull(recovered.groups().get(GROUP));
       assertEquals(1, group.lastIndex());
-      assertTrue(recovered.report().mayHaveLostEnd());
+      assertTrue(group.suspect());
+      assertTrue(recovered.report().unexplained());
       assertFalse(group.damaged(), recovered.report().toString());
     }
-    open().forgetLostEnd(loop);
-    world.settle(PROBE_NANOS);
-    assertFalse(recover().report().mayHaveLostEnd());
   }
 
   @Test
@@ -87,7 +85,7 @@ final class FailingReadsTest {
     failToOpenAtLastBatch();
     RecoveredJournal recovered = recover();
     assertEquals(2, requireNonNull(recovered.groups().get(GROUP)).lastIndex());
-    assertFalse(recovered.report().mayHaveLostEnd());
+    assertEquals(List.of(), recovered.report().damage());
     assertEquals(segmentNames(), disk.list());
   }
 

@@ -31,15 +31,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Two of three nodes acknowledge a write. One stops, and the other starts from a rescue copy that
-/// has zeros in place of the write. It must not form a quorum with the third node.
+/// has zeros in place of the write. It must not elect a leader with the third node.
 final class RescueCopyTest {
   private static final int SECTOR = 512;
 
   /// @param isNew whether the zeros also cover the first records of the replica
   @ParameterizedTest
-  @CsvSource({"false, false, 1", "true, false, 1", "false, true, 3", "false, true, 5"})
-  void anAcknowledgedWriteSurvives(boolean isLeaderless, boolean isNew, long seed)
-      throws IOException {
+  @CsvSource({"false, 1", "true, 3", "true, 5"})
+  void anAcknowledgedWriteSurvives(boolean isNew, long seed) throws IOException {
     // The negligible rate of the fault permits the damage, and the node's exit because of it.
     MigratingCluster servers =
         new MigratingCluster(3, seed, FaultMix.quiet().with(FaultKind.SECTOR_UNREADABLE, 1e-9));
@@ -52,8 +51,7 @@ final class RescueCopyTest {
 
     servers.world.runFor(5 * SECOND);
     Map<String, byte[]> before = segments(machine.hardware());
-    TableSpec table = isLeaderless ? TableSpec.leaderless("t") : TableSpec.consensus("t");
-    servers.create(table.withReplicas(3).withPartitions(1));
+    servers.create(TableSpec.consensus("t").withReplicas(3).withPartitions(1));
     servers.world.runFor(isNew ? SECOND / 200 : 5 * SECOND);
     servers.stop(absent);
     if (!isNew) {
@@ -77,7 +75,6 @@ final class RescueCopyTest {
     Item item = requireNonNull(assertInstanceOf(Reply.Read.class, reply).item());
     assertEquals(
         List.of("first"), item.siblings().stream().map(each -> each.value().asText()).toList());
-    assertEquals(List.copyOf(segments(machine.hardware()).keySet()), machine.hardware().list());
   }
 
   private static boolean putIfAbsent(MigratingCluster servers, String text) {

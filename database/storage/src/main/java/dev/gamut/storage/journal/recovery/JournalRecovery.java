@@ -57,16 +57,13 @@ public final class JournalRecovery {
   /// @param tornBytes dropped behind the last whole batch: never acknowledged
   /// @param damage what was durable and is bad or missing, a line each, for people
   /// @param unexplained a bad place may have held records of groups that nothing else mentions
-  /// @param mayHaveLostEnd whether a rescue copy may have removed the last batches; see
-  ///   [UnreadableSectors]
   public record RecoveryReport(
       int segments,
       long batches,
       long records,
       long tornBytes,
       List<String> damage,
-      boolean unexplained,
-      boolean mayHaveLostEnd) {
+      boolean unexplained) {
     public RecoveryReport {
       damage = List.copyOf(damage);
     }
@@ -148,8 +145,7 @@ public final class JournalRecovery {
             replay.records(),
             scan.tornBytes(),
             replay.damage(),
-            replay.isUnexplained(),
-            unreadable.mayHaveLostEnd());
+            replay.isUnexplained());
     return new Result(opened, newlyDamaged, report);
   }
 
@@ -169,12 +165,8 @@ public final class JournalRecovery {
         new JournalScan(segments.list(), previousEnds, opened.journal(), replay, images);
     if (count > 0) {
       int counting = scan.run();
-      if (counting > 0) {
-        Segment last = segments.list().get(counting - 1);
-        unreadable.compareWithEnd(
-            search.found().stream().map(Found::segment).toList(),
-            last,
-            last.end + scan.tornBytes() + JournalFormat.BATCH_HEADER_SIZE);
+      if (counting > 0 && mayHaveLostEnd(segments.list().get(counting - 1), scan, oldest)) {
+        replay.doubtfulEnd();
       }
       while (segments.count() > counting || (segments.count() > 0 && isUnused(segments.active()))) {
         segments.removeActive();
@@ -192,6 +184,13 @@ public final class JournalRecovery {
       }
     }
     return scan;
+  }
+
+  private boolean mayHaveLostEnd(Segment last, JournalScan scan, int oldest) throws IOException {
+    boolean wasInDoubt = unreadable.wereZeroed(search.names(), oldest);
+    List<Segment> files = search.found().stream().map(Found::segment).toList();
+    long reach = last.end + scan.tornBytes() + JournalFormat.BATCH_HEADER_SIZE;
+    return unreadable.compareWithEnd(files, last, reach) || wasInDoubt;
   }
 
   /// The oldest segment as what counts of the log states it. What does not count may have stated a

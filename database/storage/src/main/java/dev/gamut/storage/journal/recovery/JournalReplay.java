@@ -31,6 +31,7 @@ public final class JournalReplay {
   private boolean rollIsWhole;
   private int badPlaces;
   private int badPlacesExplained;
+  private boolean isEndDoubtful;
   private long records;
 
   JournalReplay(JournalIndex index, EntryEpoch epochs) {
@@ -48,7 +49,7 @@ public final class JournalReplay {
 
   /// Whether a corrupt region may have contained groups that appear nowhere else.
   boolean isUnexplained() {
-    return badPlacesExplained < badPlaces;
+    return badPlacesExplained < badPlaces || isEndDoubtful;
   }
 
   void segmentBegins() {
@@ -69,6 +70,12 @@ public final class JournalReplay {
   /// Notes that only a roll call is lost.
   void badRollCall(String what) {
     damage.add(what);
+  }
+
+  /// Notes that the last batches of an earlier process may be lost without a trace.
+  void doubtfulEnd() {
+    isEndDoubtful = true;
+    damage.add("an unreadable sector at the end of the log was replaced by zeros");
   }
 
   void record(byte[] bytes, int at, long place) {

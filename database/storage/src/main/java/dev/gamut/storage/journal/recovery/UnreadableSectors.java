@@ -16,10 +16,11 @@ import java.util.OptionalInt;
 ///
 /// A failed recovery therefore lists the sectors in the file `journal-unreadable`, as ranges of
 /// `slot i32 · from i32 · to i32`. If a later recovery finds zeros in one of them where the log
-/// ends, it renames the file to `journal-zeroed`. That file remains until [#forgetLostEnd].
-public final class UnreadableSectors {
+/// ends, it renames the file to `journal-zeroed-SEGMENT`. Like a corrupt record, that counts as
+/// damage until the segment is recycled.
+final class UnreadableSectors {
   private static final String LIST = "journal-unreadable";
-  private static final String ZEROED = "journal-zeroed";
+  private static final String ZEROED = "journal-zeroed-";
   private static final int SECTOR_BYTES = 512;
   private static final int PIECE_BYTES = 64 << 10;
   private static final int ENTRY_BYTES = 3 * Integer.BYTES;
@@ -31,14 +32,14 @@ public final class UnreadableSectors {
 
   private final Disk disk;
 
-  public UnreadableSectors(Disk disk) {
+  UnreadableSectors(Disk disk) {
     this.disk = disk;
   }
 
   /// Searches all segments for unreadable sectors, and lists them. Does nothing if every sector is
   /// unreadable, because that is a failure of the whole device, which may be temporary.
   void record() throws IOException {
-    List<Range> unreadable = new ArrayList<>();
+    List<Range> failed = new ArrayList<>();
     long totalBytes = 0;
     for (String name : disk.list()) {
       OptionalInt slot = SegmentFiles.slot(name);
@@ -46,8 +47,15 @@ public final class UnreadableSectors {
         try (Disk.File file = disk.open(name)) {
           int size = (int) Math.min(file.size(), 1 << 30);
           totalBytes += size;
-          search(file, new Range(slot.getAsInt(), 0, size), PIECE_BYTES, unreadable);
+          search(file, new Range(slot.getAsInt(), 0, size), PIECE_BYTES, failed);
         }
+      }
+    }
+    // An outage that has ended during the search must not count, because unused sectors are zeros.
+    List<Range> unreadable = new ArrayList<>();
+    for (Range range : failed) {
+      try (Disk.File file = disk.open(SegmentFiles.name(range.slot()))) {
+        search(file, range, range.to() - range.from(), unreadable);
       }
     }
     long unreadableBytes = unreadable.stream().mapToLong(each -> each.to() - each.from()).sum();
@@ -105,14 +113,14 @@ public final class UnreadableSectors {
   }
 
   /// Compares the listed sectors with the end of the log, and discards the list. Call it before the
-  /// end is overwritten.
+  /// end is overwritten. Returns whether batches may be lost.
   ///
   /// @param files all segment files
   /// @param last the segment in which the log ends
   /// @param reach the end of the torn batches that follow the log, or of the next batch's header
-  void compareWithEnd(List<Segment> files, Segment last, long reach) throws IOException {
+  boolean compareWithEnd(List<Segment> files, Segment last, long reach) throws IOException {
     if (!disk.exists(LIST)) {
-      return;
+      return false;
     }
     List<Range> listed = listed();
     boolean isZeroed = false;
@@ -124,11 +132,12 @@ public final class UnreadableSectors {
       isZeroed |= isZeroed(listed, file, 0);
     }
     if (isZeroed) {
-      disk.rename(LIST, ZEROED);
+      disk.rename(LIST, ZEROED + last.number);
     } else {
       disk.delete(LIST);
     }
     disk.syncDirectory();
+    return isZeroed;
   }
 
   private static boolean isZeroed(List<Range> listed, Segment segment, int offset)
@@ -145,13 +154,21 @@ public final class UnreadableSectors {
     return Arrays.equals(bytes, new byte[SECTOR_BYTES]);
   }
 
-  boolean mayHaveLostEnd() throws IOException {
-    return disk.exists(ZEROED);
-  }
-
-  /// Makes later recoveries stop reporting the loss. Blocks.
-  public void forgetLostEnd() throws IOException {
-    disk.delete(ZEROED);
-    disk.syncDirectory();
+  /// Returns whether an earlier recovery has found such zeros in a segment from `oldest` on, and
+  /// forgets those in older segments.
+  ///
+  /// @param names the files in the directory
+  boolean wereZeroed(List<String> names, int oldest) throws IOException {
+    boolean isRetained = false;
+    for (String name : names) {
+      if (name.matches(ZEROED + "\\d{1,9}")) {
+        if (Integer.parseInt(name.substring(ZEROED.length())) < oldest) {
+          disk.delete(name);
+        } else {
+          isRetained = true;
+        }
+      }
+    }
+    return isRetained;
   }
 }
