@@ -32,10 +32,6 @@ final class UnreachedClusterTest {
             {"put", "cities", "a", "1", "--server", first, "--timeout", "2"}
           }) {
         Run run = Run.gamut(command);
-        // On a busy machine, the rejection of a write's last attempt can miss the deadline.
-        for (int retry = 0; retry < 2 && run.exit() == ExitCode.UNKNOWN.code(); retry++) {
-          run = Run.gamut(command);
-        }
         assertEquals(ExitCode.UNAVAILABLE.code(), run.exit(), run.err());
         assertEquals(
             Text.format(
