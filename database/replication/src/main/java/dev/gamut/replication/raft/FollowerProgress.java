@@ -4,6 +4,7 @@ import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.NodeId;
 import dev.gamut.replication.raft.FollowerStatus.Stage;
 import dev.gamut.replication.raft.message.RaftConfig;
+import dev.gamut.replication.raft.message.RaftMessage.AppendEntriesRejected;
 
 /// The leader's record of one follower's progress. The stage determines what is sent to it:
 ///
@@ -24,6 +25,9 @@ final class FollowerProgress {
 
   /// The last index up to which the follower's log is durable and matches the leader's.
   long matchIndex;
+
+  /// The latest heartbeat round that had started when [#matchIndex] last increased.
+  private long matchedRound;
 
   /// The index of the next entry to send to the follower.
   long nextIndex;
@@ -189,9 +193,19 @@ final class FollowerProgress {
     return true;
   }
 
-  void acknowledged(long index) {
+  /// Returns whether a rejection proves that the follower no longer has entries that it has
+  /// acknowledged. A rejection from an earlier round may only have been delayed.
+  boolean hasLostEntries(AppendEntriesRejected rejection) {
+    return !rejection.needsSnapshot()
+        && rejection.prevIndex() <= matchIndex
+        && rejection.round() > matchedRound;
+  }
+
+  /// @param round the latest heartbeat round that has started
+  void acknowledged(long index, long round) {
     if (index > matchIndex) {
       losses = 0;
+      matchedRound = round;
     }
     matchIndex = Math.max(matchIndex, index);
     nextIndex = Math.max(nextIndex, matchIndex + 1);

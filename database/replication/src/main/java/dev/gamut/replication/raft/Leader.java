@@ -247,7 +247,7 @@ final class Leader {
         state.log.lastIndex());
     boolean hasAdvanced = index > follower.matchIndex;
     boolean hasEnough = index >= Math.max(follower.nextIndex, state.log.baseIndex());
-    follower.acknowledged(index);
+    follower.acknowledged(index, readIndex.latest());
     switch (follower.stage) {
       case PROBE -> {
         if (index >= follower.matchIndex) {
@@ -271,6 +271,10 @@ final class Leader {
     FollowerProgress follower = contacted(from);
     if (follower == null) {
       return;
+    }
+    if (follower.hasLostEntries(message)) {
+      // The follower does not report the loss if it is unaware of it, or is one of two voters.
+      recovering(from);
     }
     confirmRounds(follower, message.round());
     if (!follower.counted) {

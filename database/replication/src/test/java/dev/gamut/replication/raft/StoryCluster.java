@@ -75,6 +75,7 @@ final class StoryCluster implements TestScript.Player, TestReplica.Surroundings 
           replica(command.word(0)).step(new RaftEvent.EntriesLoaded(1, entries(command)));
       case "crash" -> replica(command.word(0)).crash((int) command.number("keep", 0));
       case "lose-log" -> replica(command.word(0)).loseLog();
+      case "lose-end" -> replica(command.word(0)).loseEntriesAfter(command.number("after", 0));
       case "lose-disk" -> replica(command.word(0)).loseDisk();
       case "restart" -> replica(command.word(0)).start(command.number("seed", 1));
       case "compact" -> compact(command);

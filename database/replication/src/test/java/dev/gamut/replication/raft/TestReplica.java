@@ -169,6 +169,15 @@ final class TestReplica {
     applied.clear();
   }
 
+  /// Removes the entries after `index` from the disk of a stopped replica, which does not notice.
+  void loseEntriesAfter(long index) {
+    Invariant.check(!isUp(), "%s is up", id);
+    durable.forEach(entry -> lost.put(entry.index(), entry.term()));
+    durable.removeIf(entry -> entry.index() > index);
+    applied.removeIf(entry -> entry.index() > index);
+    view.removeIf(entry -> entry.index() > index);
+  }
+
   /// While it is down, it gets an empty disk. Its node cannot tell that from a new group.
   void loseDisk() {
     loseLog();
