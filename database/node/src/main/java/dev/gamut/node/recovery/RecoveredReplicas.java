@@ -198,13 +198,13 @@ public final class RecoveredReplicas {
   /// Returns the state of a Raft replica on an older copy of the disk. Its log is valid but may be
   /// short, and it has forgotten votes and acknowledgments. In a group of two, the other replica
   /// took part in every election and has all committed entries, so this one may vote with the log
-  /// it has.
-  private static @Nullable RecoveredGroup ofOlderCopy(
+  /// it has, or start as on an empty disk.
+  private static RecoveredGroup ofOlderCopy(
       PartitionId id, @Nullable RecoveredGroup group, int replicas) {
     if (group != null) {
       return group.asSuspect();
     }
-    return replicas > 2 ? RecoveredGroup.damaged(id, Bytes.EMPTY) : null;
+    return replicas > 2 ? RecoveredGroup.damaged(id, Bytes.EMPTY) : RecoveredGroup.lost(id);
   }
 
   /// Returns the partitions whose replicas still have records in the journal although they were

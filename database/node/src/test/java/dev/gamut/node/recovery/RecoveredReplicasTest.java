@@ -159,7 +159,7 @@ final class RecoveredReplicasTest {
     RecoveredGroup log = requireNonNull(ofOlderCopy(StrategyKind.CONSENSUS, true, 3));
     assertTrue(log.suspect() && !log.damaged());
     assertTrue(requireNonNull(ofOlderCopy(StrategyKind.CONSENSUS, false, 3)).damaged());
-    assertNull(ofOlderCopy(StrategyKind.CONSENSUS, false, 2));
+    assertTrue(requireNonNull(ofOlderCopy(StrategyKind.CONSENSUS, false, 2)).isLost());
   }
 
   @Test

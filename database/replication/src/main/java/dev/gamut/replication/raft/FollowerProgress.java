@@ -83,6 +83,9 @@ final class FollowerProgress {
   /// Whether the follower has reported the loss of its log in this term.
   boolean hasLostLog;
 
+  /// Whether the leader detected the follower's latest loss. The follower then continues to vote.
+  boolean isUnawareOfLoss;
+
   /// Whether the leader has appended a `Joined` entry for the follower in this term.
   boolean joined;
 
@@ -113,6 +116,7 @@ final class FollowerProgress {
       matchIndex = 0;
       probeFrom(nextIndex);
     }
+    isUnawareOfLoss = false;
     countsFromRound = round + 1;
   }
 
@@ -196,7 +200,8 @@ final class FollowerProgress {
   /// Returns whether a rejection proves that the follower no longer has entries that it has
   /// acknowledged. A rejection from an earlier round may only have been delayed.
   boolean hasLostEntries(AppendEntriesRejected rejection) {
-    return !rejection.needsSnapshot()
+    return counted
+        && !rejection.needsSnapshot()
         && rejection.prevIndex() <= matchIndex
         && rejection.round() > matchedRound;
   }

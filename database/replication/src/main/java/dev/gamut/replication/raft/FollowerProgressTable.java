@@ -145,7 +145,9 @@ final class FollowerProgressTable {
           if (follower == null) {
             return own;
           }
-          return follower.counted ? follower.matchIndex : Long.MAX_VALUE;
+          return follower.counted || follower.isUnawareOfLoss
+              ? follower.matchIndex
+              : Long.MAX_VALUE;
         });
   }
 

@@ -273,8 +273,8 @@ final class Leader {
       return;
     }
     if (follower.hasLostEntries(message)) {
-      // The follower does not report the loss if it is unaware of it, or is one of two voters.
       recovering(from);
+      follower.isUnawareOfLoss = true;
     }
     confirmRounds(follower, message.round());
     if (!follower.counted) {

@@ -49,7 +49,8 @@ final class ProposalInbox {
     List<NodeId> voters = state.members.latest().members().voters();
     boolean isUpgraded = state.clusterVersion.get().isAtLeast(ClusterVersion.V0_6);
     return joined(
-        new LogAdoptionPayload(state.self, false, state.closed.time(), voters, isUpgraded));
+        new LogAdoptionPayload(
+            state.self, state.hasUnrecordedLoss, state.closed.time(), voters, isUpgraded));
   }
 
   /// Returns a `LogAdoptionPayload` entry once a follower has first acknowledged an entry of this

@@ -124,6 +124,8 @@ public final class Raft {
     handle(event);
     if (isLeader()) {
       leading.syncFollowers();
+      // A leader's first entry records its own loss.
+      state.hasUnrecordedLoss &= state.commit < state.ownFirstIndex;
     }
     if (state.behind) {
       recovery.proceed();
@@ -334,7 +336,10 @@ public final class Raft {
           follower.append(from, append);
         }
       }
-      case Heartbeat heartbeat -> follower.heartbeat(from, heartbeat);
+      case Heartbeat heartbeat -> {
+        follower.heartbeat(from, heartbeat);
+        recovery.reportLoss(from);
+      }
       case InstallSnapshot chunk -> snapshotReceiver.chunk(from, chunk);
       case TimeoutNow _ -> candidate.timeoutNow();
       case LostTailTaken taken -> tail.taken(taken);

@@ -91,6 +91,10 @@ final class RaftState {
   /// across restarts until it receives [RaftEffect.CaughtUp].
   boolean behind;
 
+  /// Whether this replica votes although it may have lost entries, and no committed entry records
+  /// that yet.
+  boolean hasUnrecordedLoss;
+
   /// Whether this replica started empty, and cannot determine whether it ever had state.
   final boolean blank;
 
@@ -147,7 +151,9 @@ final class RaftState {
     blank = start.standing() == RaftInitialState.Standing.BLANK;
     installing = start.standing() == RaftInitialState.Standing.INSTALLING;
     discardedLogEnd = start.givenUp();
-    behind = start.standing() != RaftInitialState.Standing.WHOLE && discardedLogEnd == null;
+    behind = start.mustRecover();
+    hasUnrecordedLoss =
+        start.standing() == RaftInitialState.Standing.SUSPECT && config.reportsTails();
     long known = Math.min(start.hardState().commit(), start.lastIndex());
     commit = Math.max(known, start.appliedIndex());
     emittedCommit = commit;
@@ -305,13 +311,19 @@ final class RaftState {
   }
 
   /// Marks a response as non-voting if this replica is recovering lost state, so that it does not
-  /// count toward a majority.
+  /// count toward a majority, or if it must report a loss.
   private RaftMessage counted(RaftMessage message) {
-    return behind
+    return (behind || reportsLoss())
             && message instanceof RaftMessage.FollowerResponse answer
             && !Defect.COUNT_WHO_IS_BEHIND.isPlanted()
         ? new RaftMessage.NonVotingResponse(answer)
         : message;
+  }
+
+  /// Returns whether this replica reports a possible loss to its leader while it continues to vote.
+  /// It does so only if a majority needs all voters, in which case its responses still count.
+  boolean reportsLoss() {
+    return hasUnrecordedLoss && quorum.needsAll();
   }
 
   /// Sends a message only after the state that it reports is durable.

@@ -186,7 +186,22 @@ public final class RaftVoterRecovery {
     pauseNanos = Math.min(pauseNanos * 2, state.config.electionTimeoutMaxNanos());
   }
 
+  /// Asks the leader whether it has recorded the possible loss of a replica that continues to vote.
+  /// The leader reports a commit index only once it has.
+  void reportLoss(NodeId leader) {
+    if (state.reportsLoss() && !state.behind) {
+      if (nonces.isEmpty()) {
+        nonce = state.entropy.nextLong();
+        nonces.add(nonce);
+      }
+      state.send(leader, new RaftMessage.Recovery(state.term, nonce));
+    }
+  }
+
   void answered(NodeId from, RecoveryResponse response) {
+    if (response.commit() > 0 && nonces.contains(response.nonce())) {
+      state.hasUnrecordedLoss = false;
+    }
     if (state.behind) {
       state.adoptMembers(state.members.learn(response.members()));
     }

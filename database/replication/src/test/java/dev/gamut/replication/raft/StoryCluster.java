@@ -76,6 +76,7 @@ final class StoryCluster implements TestScript.Player, TestReplica.Surroundings 
       case "crash" -> replica(command.word(0)).crash((int) command.number("keep", 0));
       case "lose-log" -> replica(command.word(0)).loseLog();
       case "lose-end" -> replica(command.word(0)).loseEntriesAfter(command.number("after", 0));
+      case "suspect" -> replica(command.word(0)).isSuspect = true;
       case "lose-disk" -> replica(command.word(0)).loseDisk();
       case "restart" -> replica(command.word(0)).start(command.number("seed", 1));
       case "compact" -> compact(command);

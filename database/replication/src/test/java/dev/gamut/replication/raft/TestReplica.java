@@ -71,6 +71,7 @@ final class TestReplica {
   final ArrayList<Entry> durable = new ArrayList<>();
   boolean installing;
   boolean behind;
+  boolean isSuspect;
 
   /// The transfer that began while the last chunk of the previous one was being written, or 0. Raft
   /// never acknowledges the previous one, so this one need not be newer.
@@ -152,7 +153,7 @@ final class TestReplica {
       boolean empty = durable.isEmpty() && base.index() == 0;
       return empty ? RaftInitialState.Standing.BLANK : RaftInitialState.Standing.BEHIND;
     }
-    return RaftInitialState.Standing.WHOLE;
+    return isSuspect ? RaftInitialState.Standing.SUSPECT : RaftInitialState.Standing.WHOLE;
   }
 
   /// While it is down, its disk loses the log; the node notices, and makes durable that it did.

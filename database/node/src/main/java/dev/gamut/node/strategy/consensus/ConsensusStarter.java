@@ -352,10 +352,19 @@ public final class ConsensusStarter {
         empty ? point.index() : reader.lastIndex(),
         empty ? point.time() : reader.lastTime(),
         Math.max(applied.index(), point.index()),
-        behind ? RaftInitialState.Standing.BEHIND : RaftInitialState.Standing.WHOLE,
+        standingWithLog(),
         null,
         settings.raft(),
         host.seed());
+  }
+
+  private RaftInitialState.Standing standingWithLog() {
+    if (behind) {
+      return RaftInitialState.Standing.BEHIND;
+    }
+    return group != null && group.suspect()
+        ? RaftInitialState.Standing.SUSPECT
+        : RaftInitialState.Standing.WHOLE;
   }
 
   private RaftInitialState rebuilding(

@@ -51,7 +51,7 @@ final class RaftEventReporter {
               start.lastIndex(),
               start.appliedIndex(),
               start.standing() == RaftInitialState.Standing.INSTALLING,
-              start.standing() != RaftInitialState.Standing.WHOLE && start.givenUp() == null));
+              start.mustRecover()));
     }
   }
 

@@ -68,6 +68,9 @@ public record RaftInitialState(
   public enum Standing {
     /// The replica has every entry and vote that it ever acknowledged.
     WHOLE,
+    /// The replica may have lost its latest entries, but votes because its group has at most two
+    /// voters. A group that acknowledges uncommitted writes records the possible loss in its log.
+    SUSPECT,
     /// The state is valid, but the replica has lost something that it had acknowledged. It does not
     /// vote until it has what the leader has committed in its own term; see [RaftEffect.CaughtUp].
     BEHIND,
@@ -80,6 +83,11 @@ public record RaftInitialState(
     /// treated the same. Until the others respond, it neither votes nor counts toward a majority;
     /// see [Recovery].
     BLANK
+  }
+
+  /// Returns whether the replica must recover from the other voters before it votes.
+  public boolean mustRecover() {
+    return standing != Standing.WHOLE && standing != Standing.SUSPECT && givenUp == null;
   }
 
   /// Returns the state of a replica that has never run.
