@@ -175,6 +175,11 @@ final class ContractAccess {
     return call.request() instanceof Request.Write write && write.form() == Request.Form.RANGE;
   }
 
+  /// A range delete writes only to the items that its scan returns, which excludes expired ones.
+  boolean maySkipAsExpired(ContractAccess value) {
+    return isOfRangeDelete() && value.earliestExpiry < end;
+  }
+
   boolean isConditional() {
     return guard() == Request.Guard.ABSENT
         || guard() == Request.Guard.PRESENT

@@ -327,7 +327,9 @@ final class ExpectedVisibility {
     if (policy == WriteResolutionPolicy.ORDERED) {
       return Math.min(older.end, older.firstSeen) < write.start ? policy.guarantee : null;
     }
-    if (mayWinAgain(older, write.start)
+    // On a convergent table, a value that has expired on one clock can be read on another (18).
+    if (write.maySkipAsExpired(older)
+        || mayWinAgain(older, write.start)
         || (policy == WriteResolutionPolicy.SIBLINGS && isPlainPut(write))) {
       return null;
     }

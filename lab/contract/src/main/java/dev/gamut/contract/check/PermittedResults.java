@@ -94,11 +94,6 @@ final class PermittedResults {
         .findFirst();
   }
 
-  /// A range delete writes only to the items that its scan returns, which excludes expired ones.
-  private static boolean maySkipAsExpired(ContractAccess write, ContractAccess value) {
-    return write.isOfRangeDelete() && value.earliestExpiry < write.end;
-  }
-
   private List<Guarantee> whyStale(ContractAccess value, Set<ContractAccess> removable) {
     List<Guarantee> gone = view.gone().get(value);
     // A feed can deliver an expiration after other reads have observed it (22).
@@ -106,7 +101,7 @@ final class PermittedResults {
         access.call.reads(Request.Path.FEED)
             && value.earliestExpiry < access.end
             && view.must().keySet().stream()
-                .filter(write -> !maySkipAsExpired(write, value))
+                .filter(write -> !write.maySkipAsExpired(value))
                 .allMatch(write -> views.certainlyReplaces(write, value) == null);
     if (gone != null && !mayExpireLater) {
       return gone;

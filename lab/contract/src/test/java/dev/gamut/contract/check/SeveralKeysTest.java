@@ -77,16 +77,16 @@ final class SeveralKeysTest {
   @Test
   void aFeedReportsARangeDeleteAtOnceUnlessTheItemHadExpired() {
     Runnable poll = () -> script.readAll(Request.Path.FEED, "", item("k2", "a"));
-    deleteRangeAfter(10_000);
+    deleteRangeAfter(10_000, "ttl=5s");
     poll.run();
     assertEquals(List.of(), script.check().violations());
-    deleteRangeAfter(0);
+    deleteRangeAfter(0, "ttl=5s");
     script.assertViolatedBy(Guarantee.CAUGHT_UP, poll);
   }
 
   /// Starts a history in which a range is deleted some time after an item with a TTL was written.
-  private void deleteRangeAfter(long millis) {
-    script = new Script("ttl=5s");
+  private void deleteRangeAfter(long millis, String... settings) {
+    script = new Script(settings);
     script.key = "k2";
     script.put("a");
     script.time += millis;
@@ -107,6 +107,20 @@ final class SeveralKeysTest {
     write(Form.RANGE, Action.DELETE, "");
     script.time += 60_000;
     script.assertViolatedBy(violated, () -> script.get("", "a"));
+  }
+
+  @Test
+  void aRangeDeleteCanLeaveAValueThatExpiresWithinTheSkewOnlyOnAConvergentTable() {
+    deleteRangeAfter(4_950, "strategy=leaderless", "conflict=last-writer-wins", "ttl=5s");
+    script.get("", "a");
+    assertEquals(List.of(), script.check().violations());
+    script.time += 2_000;
+    script.assertViolatedBy(Guarantee.TTL, () -> script.get("", "a"));
+
+    deleteRangeAfter(2_000, "strategy=leaderless", "conflict=last-writer-wins", "ttl=5s");
+    script.assertViolatedBy(Guarantee.LAST_WRITER_WINS, () -> script.get("", "a"));
+    deleteRangeAfter(4_950, "ttl=5s");
+    script.assertViolatedBy(Guarantee.LINEARIZABILITY, () -> script.get("", "a"));
   }
 
   @Test
