@@ -84,6 +84,12 @@ final class Link {
     return isUp;
   }
 
+  /// Returns for how long the peer's messages may have been lost. That can have begun before the
+  /// peer was last heard, because its last frames may have waited while this node was paused.
+  long possibleOutageNanos() {
+    return host.nanos() - heardNanos + PAUSE_NANOS_MAX;
+  }
+
   long queuedBytes() {
     return queuedBytes;
   }

@@ -31,7 +31,7 @@ final class Peers implements Link.Listener {
   private boolean isFlushScheduled;
 
   interface Listener {
-    /// @param downNanos how long the link was down
+    /// @param downNanos how long the link may have been down
     void established(NodeId peer, long downNanos);
 
     /// @param heardNanos when the peer was last heard
@@ -84,7 +84,7 @@ final class Peers implements Link.Listener {
   }
 
   /// Calls back once a node has applied all earlier messages, with
-  /// [RedisPeerMessage.Synced#quietNanos]; or with [Long#MAX_VALUE] if its link breaks first.
+  /// [RedisPeerMessage.Synced#quietNanos]; or with 0 if its link breaks first.
   void sync(NodeId peer, LongConsumer done) {
     syncs.computeIfAbsent(peer, _ -> new ArrayDeque<>()).add(done);
     send(peer, new RedisPeerMessage.Sync());
@@ -156,7 +156,7 @@ final class Peers implements Link.Listener {
 
   @Override
   public void established(Link link) {
-    listener.established(link.peer, host.nanos() - link.heardNanos);
+    listener.established(link.peer, link.possibleOutageNanos());
   }
 
   @Override
@@ -164,7 +164,7 @@ final class Peers implements Link.Listener {
     listener.broken(link.peer, link.heardNanos);
     ArrayDeque<LongConsumer> waiting = syncs.remove(link.peer);
     if (waiting != null) {
-      waiting.forEach(each -> each.accept(Long.MAX_VALUE));
+      waiting.forEach(each -> each.accept(0));
     }
   }
 

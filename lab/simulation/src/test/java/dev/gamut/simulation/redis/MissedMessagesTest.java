@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Buggify;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.client.core.Call;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
@@ -97,6 +98,24 @@ final class MissedMessagesTest {
           assertEquals("1", next.ask("publish", "news", "lost"));
           next.machine().kill();
           next.machine().restart();
+          it.world.runFor(10 * SECOND);
+          assertTrue(listener.isInterrupted, "the subscriber is disconnected");
+        });
+  }
+
+  /// Executors are not announced before the upgrade is finalized.
+  @Test
+  void aPausedNodeReadsOldFramesOfALinkThatHasBroken() {
+    RedisScenario.run(
+        ClusterVersion.V0_5,
+        it -> {
+          Gateway node = it.leader();
+          Gateway next = it.after(node);
+          Listener listener = subscribe(it, node);
+          node.machine().pause(9 * SECOND / 2);
+          it.world.runFor(7 * SECOND / 2);
+          assertEquals(
+              "0", next.ask("eval", "return redis.call('publish','news','lo'..'st')", "0"));
           it.world.runFor(10 * SECOND);
           assertTrue(listener.isInterrupted, "the subscriber is disconnected");
         });

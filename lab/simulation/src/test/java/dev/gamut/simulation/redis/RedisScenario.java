@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
@@ -25,6 +26,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.node.Node;
+import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.RedisSizeLimits;
 import dev.gamut.redis.cluster.RedisService;
@@ -64,7 +66,7 @@ final class RedisScenario implements SimulatedServerCluster.Setup {
           RedisDatabaseInfo.COMMAND_BYTES_MAX);
 
   final SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
-  final SimulatedServerCluster cluster = new SimulatedServerCluster(world, 3, this);
+  final SimulatedServerCluster cluster;
   final SimulatedApplicationClient admin;
 
   /// Starts the Redis services that [#restartWithoutRedis] has held back; null if there are none.
@@ -73,7 +75,11 @@ final class RedisScenario implements SimulatedServerCluster.Setup {
   private final Map<NodeId, Gateway> gateways = new TreeMap<>();
   private long lastConnection;
 
-  private RedisScenario() {
+  private final ClusterVersion version;
+
+  private RedisScenario(ClusterVersion version) {
+    this.version = version;
+    cluster = new SimulatedServerCluster(world, 3, this);
     cluster.start();
     world.runFor(3 * SECOND);
     admin =
@@ -93,10 +99,19 @@ final class RedisScenario implements SimulatedServerCluster.Setup {
     loop.post(() -> new TableJobSupervisor(surroundings).start());
   }
 
+  @Override
+  public NodeSettings settings(NodeSettings usual) {
+    return usual.supporting(version);
+  }
+
   static void run(Consumer<RedisScenario> test) {
+    run(ClusterVersion.LATEST, test);
+  }
+
+  static void run(ClusterVersion version, Consumer<RedisScenario> test) {
     BatonSteps.onVirtualThread(
         () -> {
-          RedisScenario scenario = new RedisScenario();
+          RedisScenario scenario = new RedisScenario(version);
           try {
             test.accept(scenario);
             return true;
