@@ -12,6 +12,7 @@ import dev.gamut.node.strategy.leaderless.state.UsedWriteNumbers;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.message.LeaderlessCodec;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -45,6 +46,9 @@ public final class RetryNotices {
   private final Map<NodeId, Outgoing> outgoing = new TreeMap<>();
   private final Map<NodeId, Incoming> incoming = new TreeMap<>();
   private int pendingRecords;
+
+  /// The numbers from notices that arrived while the journal had no space, by client.
+  private final Map<Long, UsedWriteNumbers> unlogged = new TreeMap<>();
 
   private static final class Outgoing {
     /// A random ID for the sequence of notices about retried writes that this replica sends to one
@@ -189,10 +193,30 @@ public final class RetryNotices {
   private void apply(Map<Long, UsedWriteNumbers> page) {
     Bytes record = sequences.recordOf(page);
     page.forEach(sequences::addRemote);
-    if (record != null && host.hasDiskSpace()) {
-      pendingRecords++;
-      replica.log().append(record, HybridTime.ZERO, _ -> pendingRecords--);
+    if (record == null) {
+      return;
     }
+    if (host.hasDiskSpace()) {
+      log(record);
+    } else {
+      page.forEach(
+          (client, used) ->
+              unlogged.merge(client, used, (a, b) -> UsedWriteNumbers.unionOf(List.of(a, b))));
+    }
+  }
+
+  /// Logs the numbers that took effect while the journal had no space. Call it before a page is
+  /// acknowledged: the page's own record omits known numbers, and the peer does not resend them.
+  void logDeferred() {
+    if (!unlogged.isEmpty()) {
+      log(ClientSequences.encodeRecord(unlogged));
+      unlogged.clear();
+    }
+  }
+
+  private void log(Bytes record) {
+    pendingRecords++;
+    replica.log().append(record, HybridTime.ZERO, _ -> pendingRecords--);
   }
 
   /// Runs an action once the write numbers from all received notices are logged.

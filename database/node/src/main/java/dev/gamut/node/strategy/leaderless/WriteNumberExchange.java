@@ -182,6 +182,7 @@ final class WriteNumberExchange {
     Runnable acknowledge =
         () -> host.send(from, out -> out.u8(replica.channel()).u8(ACKNOWLEDGMENT).varint(id));
     Map<Long, UsedWriteNumbers> page = UsedWriteNumbers.read(in);
+    notices.logDeferred();
     Bytes record = sequences.recordOf(page);
     if (id == URGENT) {
       page.forEach(sequences::addRemote);

@@ -435,9 +435,14 @@ public final class ClientSequences implements WriteNumbers {
   public @Nullable Bytes recordOf(Map<Long, UsedWriteNumbers> page) {
     SortedMap<Long, UsedWriteNumbers> added = new TreeMap<>(page);
     added.entrySet().removeIf(each -> !isNew(each.getKey(), each.getValue()));
+    return added.isEmpty() ? null : encodeRecord(added);
+  }
+
+  /// Returns the log record that adds the given numbers, whether or not they are known.
+  public static Bytes encodeRecord(Map<Long, UsedWriteNumbers> numbers) {
     ByteWriter out = new ByteWriter().u8(RECORD_FORMAT);
-    UsedWriteNumbers.write(added, out);
-    return added.isEmpty() ? null : out.take();
+    UsedWriteNumbers.write(numbers, out);
+    return out.take();
   }
 
   /// Returns whether another node's write numbers for a client add anything to this node's. An

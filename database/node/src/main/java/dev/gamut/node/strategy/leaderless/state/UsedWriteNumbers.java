@@ -52,7 +52,7 @@ public record UsedWriteNumbers(SequenceWindow window, long millis) {
     return clients;
   }
 
-  private static UsedWriteNumbers unionOf(List<UsedWriteNumbers> parts) {
+  public static UsedWriteNumbers unionOf(List<UsedWriteNumbers> parts) {
     return new UsedWriteNumbers(
         SequenceWindow.unionOf(parts.stream().map(UsedWriteNumbers::window).toList()),
         parts.stream().mapToLong(UsedWriteNumbers::millis).min().orElseThrow());
