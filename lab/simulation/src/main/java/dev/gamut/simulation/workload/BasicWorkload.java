@@ -430,7 +430,7 @@ public final class BasicWorkload {
   List<String> keysFrom(ScanRange range, @Nullable Bytes resume) {
     List<String> found = new ArrayList<>();
     for (int i = 0; i < keys.size(); i++) {
-      boolean isAhead = resume == null || isAhead(resume, encodedKeys.get(i));
+      boolean isAhead = resume == null || isAhead(resume, encodedKeys.get(i), true);
       if (isAhead && holds(range, encoded.get(i))) {
         found.add(keys.get(i));
       }
@@ -440,7 +440,7 @@ public final class BasicWorkload {
 
   /// Whether a scan that goes on with a token still has a key before it.
   boolean isFrom(Bytes resume, String key) {
-    return isAhead(resume, encodedKey(key));
+    return isAhead(resume, encodedKey(key), false);
   }
 
   private static boolean holds(ScanRange range, Bytes key) {
@@ -454,9 +454,11 @@ public final class BasicWorkload {
     };
   }
 
-  /// Whether a scan that goes on with a token looks at a place: it lies behind the last page, and
-  /// not in a stretch that was searched already.
-  private static boolean isAhead(Bytes token, Bytes encodedKey) {
+  /// Returns whether a key lies after a token's position.
+  ///
+  /// @param includesSearched whether to include the ranges that earlier pages found to be empty. A
+  ///   scan normally skips them, but reads them again if the partitions have changed
+  private static boolean isAhead(Bytes token, Bytes encodedKey, boolean includesSearched) {
     ByteReader in = new ByteReader(token);
     try {
       int format = in.u8();
@@ -469,7 +471,7 @@ public final class BasicWorkload {
         isSearched |=
             encodedKey.compareTo(from) >= 0 && (to.isEmpty() || encodedKey.compareTo(to) < 0);
       }
-      return !isSearched && encodedKey.compareTo(in.rest()) >= 0;
+      return (includesSearched || !isSearched) && encodedKey.compareTo(in.rest()) >= 0;
     } catch (MalformedException e) {
       throw new IllegalStateException("a resume token cannot be read", e);
     }

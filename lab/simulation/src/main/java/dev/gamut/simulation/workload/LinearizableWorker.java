@@ -1,5 +1,6 @@
 package dev.gamut.simulation.workload;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A logical process of the load on a table with one order of writes. All its calls enter the
 /// history as operations on one key each: the items of a batch with the times of the batch, and
@@ -77,10 +79,10 @@ final class LinearizableWorker extends CallSequence {
     for (String key : load.keysFrom(range, page.resume())) {
       opens.add(history.open(steps.get(key)));
     }
-    return reply -> scanned(range, opens, reply);
+    return reply -> scanned(range, page.resume(), opens, reply);
   }
 
-  private void scanned(ScanRange range, List<Open> opens, Reply reply) {
+  private void scanned(ScanRange range, @Nullable Bytes start, List<Open> opens, Reply reply) {
     if (!(reply instanceof Reply.Page(var rows, var resume))) {
       opens.forEach(open -> open.pending().fail("no page", load.nowNanos()));
       return;
@@ -91,7 +93,10 @@ final class LinearizableWorker extends CallSequence {
     }
     for (Open open : opens) {
       String key = open.step().key();
-      if (found.containsKey(key) || resume == null || !load.isFrom(resume, key)) {
+      boolean isCovered =
+          (start == null || load.isFrom(start, key))
+              && (resume == null || !load.isFrom(resume, key));
+      if (found.containsKey(key) || isCovered) {
         history.saw(open, found.getOrDefault(key, ItemOperationGenerator.NOTHING));
       } else {
         open.pending().fail("beyond the page", load.nowNanos());
