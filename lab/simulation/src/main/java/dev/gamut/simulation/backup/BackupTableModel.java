@@ -2,6 +2,7 @@ package dev.gamut.simulation.backup;
 
 import dev.gamut.backup.item.ValueWithExpiry;
 import dev.gamut.model.Key;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -13,6 +14,9 @@ final class BackupTableModel {
 
   /// The items that it was restored with.
   final Map<Key, List<ValueWithExpiry>> restored;
+
+  /// The concurrent values that it was restored with, and that the add-wins policy hides.
+  final Map<Key, List<ValueWithExpiry>> hidden = new LinkedHashMap<>();
 
   /// When its restore had finished.
   long restoredMillis = Long.MAX_VALUE;

@@ -220,6 +220,7 @@ final class BackupTableOperator {
       RepositoryChecks checks, Selection backup, String saved, long token) throws IOException {
     BackupTableModel table =
         new BackupTableModel(history.lastBinding(saved).table.data, checks.read(backup, saved));
+    table.hidden.putAll(checks.readHidden(backup, saved));
     table.inheritedTokens.put(
         0L, Math.max(history.fencingToken(saved, checks.periodOf(backup)), token));
     return table;

@@ -181,21 +181,9 @@ final class BackupWriteHistory {
 
   private Map<Key, List<Effect>> effects(BackupTableModel table, Period period) {
     Map<Key, List<Effect>> effects = new LinkedHashMap<>();
-    table.restored.forEach(
-        (key, values) -> {
-          for (ValueWithExpiry each : values) {
-            Period expires = new Period(each.deadlineMillis(), each.deadlineMillis());
-            effects
-                .computeIfAbsent(key, _ -> new ArrayList<>())
-                .add(
-                    new Effect(
-                        each.value(),
-                        List.of(),
-                        true,
-                        new Period(0, table.restoredMillis),
-                        expires));
-          }
-        });
+    addRestored(table.restored, true, new Period(0, table.restoredMillis), effects);
+    // A hidden value precedes everything else, so it excuses the absence of no other value.
+    addRestored(table.hidden, false, new Period(Long.MIN_VALUE, Long.MIN_VALUE), effects);
     for (RecordedWrite write : writes) {
       List<BackupTableModel> targets =
           write.startMillis <= period.toMillis() ? targets(write) : List.of();
@@ -219,6 +207,22 @@ final class BackupWriteHistory {
       }
     }
     return effects;
+  }
+
+  private static void addRestored(
+      Map<Key, List<ValueWithExpiry>> items,
+      boolean isRequired,
+      Period applied,
+      Map<Key, List<Effect>> effects) {
+    items.forEach(
+        (key, values) -> {
+          for (ValueWithExpiry each : values) {
+            Period expires = new Period(each.deadlineMillis(), each.deadlineMillis());
+            effects
+                .computeIfAbsent(key, _ -> new ArrayList<>())
+                .add(new Effect(each.value(), List.of(), isRequired, applied, expires));
+          }
+        });
   }
 
   /// Every value was written and not replaced, and every required value that is absent may have

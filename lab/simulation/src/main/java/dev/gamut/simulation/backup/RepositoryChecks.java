@@ -2,9 +2,12 @@ package dev.gamut.simulation.backup;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.backup.item.ValueWithExpiry;
 import dev.gamut.backup.repository.Archive;
 import dev.gamut.backup.repository.ArchiveCheck;
+import dev.gamut.backup.repository.BackupChunkReader;
+import dev.gamut.backup.repository.BackupItemReader;
 import dev.gamut.backup.repository.BackupManifestStore;
 import dev.gamut.backup.repository.BackupManifestStore.Saved;
 import dev.gamut.backup.repository.BackupRetentionPolicy;
@@ -233,6 +236,29 @@ final class RepositoryChecks {
                   items.put(item.key(), values) == null, "a backup has each key once: %s", item);
             });
     return items;
+  }
+
+  /// Returns the stored values that [#read] omits.
+  Map<Key, List<ValueWithExpiry>> readHidden(Selection selection, String name) throws IOException {
+    BackupSimulationData data = history.lastBinding(name).table.data;
+    Map<Key, List<ValueWithExpiry>> shown = read(selection, name);
+    Map<Key, List<ValueWithExpiry>> hidden = new LinkedHashMap<>();
+    TableBackup table = requireNonNull(selection.manifest().table(name), name);
+    try (var items =
+        BackupItemReader.open(new BackupChunkReader(backups.storage()), table, _ -> {})) {
+      for (var batch = items.next(); batch != null; batch = items.next()) {
+        for (ExportedItem item : batch.items()) {
+          List<ValueWithExpiry> visible = shown.getOrDefault(item.key(), List.of());
+          hidden.put(
+              item.key(),
+              item.values().stream()
+                  .flatMap(each -> data.writtenValues(each).stream())
+                  .filter(each -> !visible.contains(each))
+                  .toList());
+        }
+      }
+    }
+    return hidden;
   }
 
   private void checkContents(Selection selection) throws IOException {
