@@ -2,6 +2,7 @@ package dev.gamut.node.strategy.replica;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.Text;
 import dev.gamut.io.Loop;
 import dev.gamut.model.Item;
@@ -24,14 +25,16 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the items that match the ranges which a transaction has locked in this partition.
 ///
 /// No item can start to match while the lock is held, so the pages need not be read from one state.
-/// An item counts as expired only once the log's time has passed its deadline, which no later
-/// leader can reverse.
+/// An item counts as expired only if its deadline precedes the prepare's log entry, which no later
+/// leader can reverse. The transaction's keys were validated at that time too, so it cannot find
+/// one item both present and expired.
 public final class LockedRangeReader {
   /// More matches than a transaction can account for: its keys, and as many excluded documents.
   public static final int MATCH_COUNT_MAX = 2 * Limits.TRANSACTION_KEY_COUNT_MAX + 1;
@@ -59,8 +62,7 @@ public final class LockedRangeReader {
   private final Store store;
   private final Loop loop;
   private final PartitionDescriptor descriptor;
-  private final IndexReader indexes;
-  private final ItemExpiry expiry;
+  private final Function<HybridTime, IndexReader> indexesAt;
   private final Supplier<Applier> appliers;
 
   LockedRangeReader(
@@ -72,23 +74,31 @@ public final class LockedRangeReader {
     this.loop = host.loop();
     this.descriptor = descriptor;
     this.appliers = appliers;
-    this.expiry = ItemExpiry.atLogTime(host, () -> appliers.get().position().time());
-    this.indexes = new IndexReader(store, descriptor, indexes, expiry, (_, item) -> item.shown());
+    this.indexesAt =
+        time ->
+            new IndexReader(
+                host.store(),
+                descriptor,
+                indexes,
+                ItemExpiry.atLogTime(host, () -> time),
+                (_, item) -> item.shown());
   }
 
   /// Reads the ranges, and calls one of the callbacks.
   ///
+  /// @param prepared the time of the log entry that locked the ranges
   /// @param isLocked returns whether the transaction still holds its locks; the reads stop
   ///   otherwise
   /// @param found receives the encoded keys of each range's matches
   public void read(
       List<RangeLock> ranges,
+      HybridTime prepared,
       BooleanSupplier isLocked,
       Consumer<List<List<Bytes>>> found,
       Consumer<Outcome.Aborted> failed) {
     Reads all = new Reads(ranges.size() + 1, isLocked, found, failed);
     for (RangeLock range : ranges) {
-      all.pages.add(new Read(all, range)::start);
+      all.pages.add(new Read(all, range, prepared)::start);
     }
     all.readPages();
     all.completed();
@@ -170,11 +180,13 @@ public final class LockedRangeReader {
   private final class Read {
     private final Reads all;
     private final RangeLock range;
+    private final HybridTime time;
     private final List<Bytes> matches = new ArrayList<>();
     private long examinedCount;
     private long examinedBytes;
 
-    Read(Reads all, RangeLock range) {
+    Read(Reads all, RangeLock range, HybridTime time) {
+      this.time = time;
       this.all = all;
       this.range = range;
       all.matches.add(matches);
@@ -199,10 +211,9 @@ public final class LockedRangeReader {
       store.scan(
           new Store.Range(from, end, PAGE_COUNT.getInt(), Limits.PAGE_SIZE_MAX),
           page -> {
-            long now = expiry.now();
             for (Store.Entry entry : page.entries()) {
               Item item = ItemWriter.decode(entry.value());
-              if (item.deadlineMillis() > now) {
+              if (item.deadlineMillis() > time.millis()) {
                 examine(StoreKeys.encodedKeyOf(entry.key()), item);
               }
             }
@@ -213,6 +224,7 @@ public final class LockedRangeReader {
 
     private void query(RangeLock.IndexBounds bounds, Bytes start, int count) {
       long id = bounds.index().id();
+      IndexReader indexes = indexesAt.apply(time);
       Result.Refused refused = indexes.refusal(id);
       if (refused != null) {
         all.fault = Outcome.Aborted.unavailable(-1, refused.message());

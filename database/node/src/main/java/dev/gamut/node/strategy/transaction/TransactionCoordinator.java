@@ -318,6 +318,7 @@ public final class TransactionCoordinator {
     requireNonNull(ranges)
         .read(
             request.ranges(),
+            prepared.version().time(),
             () -> state.isPrepared(id),
             matches ->
                 call.answer(
