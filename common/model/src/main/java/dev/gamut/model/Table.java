@@ -137,6 +137,16 @@ public record Table(
     return read(in, Catalog.FORMAT);
   }
 
+  /// Serializes the whole table, preceded by the number of the catalog format.
+  public void writeAll(ByteWriter out) {
+    write(out.u8(Catalog.LAST_FORMAT), Catalog.LAST_FORMAT);
+  }
+
+  /// Deserializes a table written by [#writeAll].
+  public static Table readAll(ByteReader in) throws MalformedException {
+    return read(in, in.u8());
+  }
+
   /// Whether replicas of a partition with one order of writes move, or have moved.
   boolean hasOrderedMoves() {
     return partitions.stream().anyMatch(PartitionDescriptor::hasOrderedMoves);

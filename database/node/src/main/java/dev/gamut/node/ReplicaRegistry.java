@@ -92,6 +92,7 @@ final class ReplicaRegistry {
   private final CatalogRetryFilter decisions = new CatalogRetryFilter();
   private final DroppedTableCleanup dropped;
   private final CutoverSupervisor cutovers;
+  private final RetainedTables retained = new RetainedTables();
   final SequenceReports sequences;
   private final Runnable whenServing;
   private Loop.@Nullable Timer retryTimer;
@@ -131,7 +132,14 @@ final class ReplicaRegistry {
     this.upgrade = new ClusterUpgrade(node, proposals, liveness);
     this.dropped = new DroppedTableCleanup(shards.first(), proposals, liveness);
     this.cutovers = new CutoverSupervisor(shards.first(), proposals, node.catalog().get());
-    this.sequences = new SequenceReports(node, proposals, liveness, registered.values());
+    this.sequences =
+        new SequenceReports(
+            node,
+            proposals,
+            liveness,
+            registered.values(),
+            retained,
+            () -> follow(node.catalog().get()));
     this.acceptance = new ReplicaAcceptance(self, node.catalog(), proposals, shards.first());
     this.memberCheck =
         new MemberCheck(
@@ -199,6 +207,10 @@ final class ReplicaRegistry {
         }
       }
     }
+    List<Table> unreported =
+        retained.tables().stream().filter(table -> !tables.containsKey(table.id())).toList();
+    unreported.forEach(
+        table -> table.partitions().forEach(each -> partitions.put(each.id(), each)));
     for (RegisteredReplica entry : new ArrayList<>(registered.values())) {
       PartitionId id = entry.descriptor.id();
       if (entry.started && id.equals(PartitionId.CATALOG)) {
@@ -219,9 +231,11 @@ final class ReplicaRegistry {
             startIfAccepted(catalog, table, partition);
           }
         });
+    unreported.forEach(table -> startForReport(catalog, table));
     acceptance.follow();
     Set<PartitionId> staying = new HashSet<>(registered.keySet());
     staying.addAll(wanted.keySet());
+    unreported.forEach(table -> table.partitions().forEach(each -> staying.add(each.id())));
     removal.sweep(catalog, staying, catalog.version() == newestVersion);
     if (!removal.isSwept() && catalogRecovery.isCurrent()) {
       confirmNewest(catalog.version());
@@ -233,8 +247,29 @@ final class ReplicaRegistry {
     StrategyKind kind = table.spec().strategy();
     if (RecoveredReplicas.originOf(partition, kind, self) >= catalog.pending().fromOrigin(self)) {
       pending.add(partition.id());
-      return;
+    } else {
+      startNew(catalog, table, partition);
     }
+  }
+
+  /// Starts the replicas of a dropped table that are still on this node's disk, so that their write
+  /// numbers can be reported. They reject all requests.
+  private void startForReport(Catalog catalog, Table table) {
+    for (PartitionDescriptor partition : table.partitions()) {
+      RecoveredGroup group =
+          registered.containsKey(partition.id()) || !partition.participants().contains(self)
+              ? null
+              : recoveredReplicas.of(partition, table.spec().strategy(), self);
+      if (group != null && RecoveredReplicas.isGone(group, partition)) {
+        retained.markReplicaGone(table.id());
+      } else if (group != null) {
+        startNew(catalog, table, partition);
+      }
+    }
+  }
+
+  private void startNew(Catalog catalog, Table table, PartitionDescriptor partition) {
+    StrategyKind kind = table.spec().strategy();
     StateMachineHost host =
         PartitionHost.stateMachineHost(
             node.settings(), catalog.version(), shards.of(partition.id()));

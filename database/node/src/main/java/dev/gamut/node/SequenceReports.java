@@ -50,6 +50,8 @@ final class SequenceReports {
   private final Collection<RegisteredReplica> replicas;
   private final List<ReceivedWriteNumbers> received;
   private final Map<Long, Report> reports = new TreeMap<>();
+  private final RetainedTables retained;
+  private final Runnable whenReleased;
   private @Nullable FormerWrites former;
   private Loop.@Nullable Timer timer;
   private boolean isServing;
@@ -74,11 +76,16 @@ final class SequenceReports {
   /// Creates the component that reports this node's write numbers to the catalog.
   ///
   /// @param replicas a live view of this node's replicas
+  /// @param whenReleased called when the replicas of a table in `retained` may be removed
   SequenceReports(
       NodeContext node,
       CatalogProposals proposals,
       MemberLiveness liveness,
-      Collection<RegisteredReplica> replicas) {
+      Collection<RegisteredReplica> replicas,
+      RetainedTables retained,
+      Runnable whenReleased) {
+    this.retained = retained;
+    this.whenReleased = whenReleased;
     this.node = node;
     this.first = node.shards().first();
     this.proposals = proposals;
@@ -142,11 +149,12 @@ final class SequenceReports {
   /// replicas are removed, because it reads them.
   void follow() {
     for (NameDeparture departure : awaited()) {
+      retained.add(departure);
       if (!reports.containsKey(departure.number())) {
         collect(departure);
       }
     }
-    if (timer == null && !reports.isEmpty()) {
+    if (timer == null && !(reports.isEmpty() && retained.tables().isEmpty())) {
       long dueNanos = first.monotonicNanos() + first.time().withRoundTrips(RESEND_NANOS, 2);
       timer = first.loop().schedule(dueNanos, this::retry);
     }
@@ -165,6 +173,9 @@ final class SequenceReports {
       List<NameDeparture> awaited = awaited();
       reports.keySet().retainAll(awaited.stream().map(NameDeparture::number).toList());
       awaited.forEach(this::retry);
+      if (isServing && retained.release(awaited, first.monotonicNanos())) {
+        whenReleased.run();
+      }
     }
     follow();
   }
@@ -174,7 +185,9 @@ final class SequenceReports {
     if (report == null || report.waitingLoops > 0) {
       return;
     }
-    if (!report.isComplete && (!isServing || !replicasOf(departure.table()).isEmpty())) {
+    TableId table = departure.table();
+    if (!report.isComplete
+        && (!isServing || retained.get(table) != null || !replicasOf(table).isEmpty())) {
       collect(departure);
     } else if (needsRepeat(departure, report)) {
       report.isRepeated = true;
@@ -185,7 +198,8 @@ final class SequenceReports {
   }
 
   private boolean needsRepeat(NameDeparture departure, Report report) {
-    Table table = node.catalog().get().table(departure.table());
+    Table current = node.catalog().get().table(departure.table());
+    Table table = current == null ? retained.get(departure.table()) : current;
     return !report.pending.isEmpty()
         && !report.isRepeated
         && table != null
@@ -233,7 +247,8 @@ final class SequenceReports {
           if (replica != null) {
             NodeStatus.ReplicaStatus status = replica.status();
             part.isComplete &=
-                status.applied() >= Math.min(registered.recoveredIndex, status.last());
+                !replica.isReplaying()
+                    && status.applied() >= Math.min(registered.recoveredIndex, status.last());
           }
         });
     return part;
@@ -264,7 +279,9 @@ final class SequenceReports {
       }
     }
     ReportSequences.Page last =
-        report.isComplete ? ReportSequences.Page.LAST : ReportSequences.Page.LOST;
+        report.isComplete && !retained.lacksReplica(departure.table())
+            ? ReportSequences.Page.LAST
+            : ReportSequences.Page.LOST;
     boolean hasMore = !page.equals(report.clients) || needsRepeat(departure, report);
     proposals.submit(
         new ReportSequences(

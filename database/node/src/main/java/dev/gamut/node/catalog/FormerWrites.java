@@ -179,7 +179,15 @@ public final class FormerWrites {
                 ? Math.min(2, table.partitions().getFirst().replicas().size())
                 : 1,
             new ArrayList<>(nodes),
-            new TreeMap<>()));
+            new TreeMap<>(),
+            catalog.table(table.id()) == null && recoversAlone(table) ? table : null));
+  }
+
+  /// Returns whether each replica of a table can reapply its log without the others, which may have
+  /// been removed already.
+  private static boolean recoversAlone(Table table) {
+    return table.partitions().stream()
+        .allMatch(each -> each.isLeaderless() || each.replicas().size() == 1);
   }
 
   private void add(ReportSequences report, long instance) {
@@ -197,6 +205,7 @@ public final class FormerWrites {
     }
     NameDeparture next =
         report.part() == ReportSequences.Page.LOST ? departure.withLostReport() : departure;
+    next = next.pending().isEmpty() ? next.withoutDefinition() : next;
     put(next.isLost() ? next.lost(instance) : next);
   }
 

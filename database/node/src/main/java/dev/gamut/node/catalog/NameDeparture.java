@@ -6,6 +6,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.OperationId;
+import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.SequenceWindow;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Records that a table was dropped, renamed or replaced, with the sequence numbers that clients
 /// had used for writes to it, so that their retries can be recognized. Only [FormerWrites] modifies
@@ -26,6 +28,7 @@ import java.util.TreeMap;
 ///     departures   last number · has client IDs from before catalog format 12 u8
 ///     departure/N  1 u8 · N · catalog version · time ms · name text · table · lost u8 · copies
 ///                  · count · pending node… · SequenceWindow; client + 2^62 is possibly rejected
+///                  · definition, if present
 ///
 /// @param version the catalog version in which the table lost the name
 /// @param isLost whether some write numbers of the client IDs granted before `millis` are
@@ -33,6 +36,8 @@ import java.util.TreeMap;
 /// @param copies the minimum number of nodes that knew the number of each applied write, minus the
 ///   nodes that can no longer report theirs
 /// @param pending the nodes that have yet to report the write numbers that they know
+/// @param definition the table, if it has left the catalog and a pending node may need to start its
+///     replicas to read their write numbers
 public record NameDeparture(
     long number,
     long version,
@@ -42,7 +47,8 @@ public record NameDeparture(
     boolean isLost,
     int copies,
     List<NodeId> pending,
-    SortedMap<Long, SequenceWindow> clients) {
+    SortedMap<Long, SequenceWindow> clients,
+    @Nullable Table definition) {
   private static final int FORMAT = 1;
 
   /// Returns whether a write may have reached the table before it was dropped, renamed or replaced,
@@ -148,7 +154,7 @@ public record NameDeparture(
       left -= largest.getValue() - recent.sizeBytes();
     }
     return new NameDeparture(
-        number, version, millis, name, table, isLost, copies, pending, retained);
+        number, version, millis, name, table, isLost, copies, pending, retained, definition);
   }
 
   /// Returns a smaller copy of this record that is marked as incomplete. For each client ID that
@@ -160,25 +166,43 @@ public record NameDeparture(
     SortedMap<Long, SequenceWindow> retained = new TreeMap<>(clients);
     retained.keySet().removeIf(key -> isDiscarded(key, firstClient));
     retained.headMap(firstClient).replaceAll((_, used) -> used.filled());
-    return new NameDeparture(number, version, millis, name, table, true, copies, pending, retained);
+    return new NameDeparture(
+        number, version, millis, name, table, true, copies, pending, retained, definition);
   }
 
   NameDeparture withLostReport() {
     return new NameDeparture(
-        number, version, millis, name, table, true, Math.max(0, copies - 1), pending, clients);
+        number,
+        version,
+        millis,
+        name,
+        table,
+        true,
+        Math.max(0, copies - 1),
+        pending,
+        clients,
+        definition);
+  }
+
+  NameDeparture withoutDefinition() {
+    return new NameDeparture(
+        number, version, millis, name, table, isLost, copies, pending, clients, null);
   }
 
   /// Returns a copy without any write numbers. For every client ID granted before `nowMillis`, the
   /// table may then have applied any write.
   NameDeparture clearedAt(long nowMillis) {
     return new NameDeparture(
-        number, version, nowMillis, name, table, true, 0, List.of(), new TreeMap<>());
+        number, version, nowMillis, name, table, true, 0, List.of(), new TreeMap<>(), null);
   }
 
   Bytes encode() {
     ByteWriter out = new ByteWriter().u8(FORMAT).varint(number).varint(version).varint(millis);
     out.text(name).varint(table.value()).bool(isLost).varint(copies);
     SequenceWindow.write(clients, out.list(pending, node -> out.varint(node.value())));
+    if (definition != null) {
+      definition.writeAll(out);
+    }
     return out.take();
   }
 
@@ -197,6 +221,7 @@ public record NameDeparture(
         in.bool(),
         in.natural(),
         new ArrayList<>(in.list(1, from -> new NodeId(from.natural()))),
-        SequenceWindow.read(in));
+        SequenceWindow.read(in),
+        in.remaining() > 0 ? Table.readAll(in) : null);
   }
 }

@@ -243,6 +243,15 @@ public final class RecoveredReplicas {
     return ordered != ConsensusStarter.hasLeft(group.state());
   }
 
+  /// Returns whether a replica's state in the journal shows that it has lost its data, or that it
+  /// was removed.
+  public static boolean isGone(RecoveredGroup group, PartitionDescriptor partition) {
+    return group.damaged()
+        || (partition.isLeaderless()
+            ? ReplicaMarker.isLater(group.state(), partition.epoch())
+            : ConsensusStarter.hasLeft(group.state()));
+  }
+
   /// Records that a replica has lost records since the node started.
   public void markDamaged(RecoveredGroup group) {
     groups.put(group.id(), group);

@@ -29,7 +29,8 @@ final class NameDepartureTest {
             false,
             2,
             List.of(new NodeId(7)),
-            new TreeMap<>(Map.of(5L, SequenceWindow.of(9))));
+            new TreeMap<>(Map.of(5L, SequenceWindow.of(9))),
+            null);
     assertEquals("0102030401740600020107010500000100010900", departure.encode().toHex());
     assertEquals(departure, NameDeparture.decode(departure.encode()));
   }
@@ -40,7 +41,7 @@ final class NameDepartureTest {
     clients.put(1L, everyHundredth(200));
     clients.put(2L, everyHundredth(2_000));
     NameDeparture full =
-        new NameDeparture(1, 1, 1, "t", new TableId(1), false, 1, List.of(), clients);
+        new NameDeparture(1, 1, 1, "t", new TableId(1), false, 1, List.of(), clients, null);
 
     NameDeparture shrunk = full.shrunkBy(1_000);
 

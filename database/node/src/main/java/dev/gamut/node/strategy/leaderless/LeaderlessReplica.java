@@ -494,6 +494,11 @@ public final class LeaderlessReplica extends ProtocolEventProcessor<LeaderlessEv
   }
 
   @Override
+  public boolean isReplaying() {
+    return !calls.isOpen();
+  }
+
+  @Override
   public boolean isRecovering() {
     return descriptor().isRebuilding(host.self());
   }

@@ -73,6 +73,12 @@ public interface Replica {
     return 0;
   }
 
+  /// Returns whether the replica is still reapplying its log after a restart, if the log positions
+  /// in its [#status] do not show that.
+  default boolean isReplaying() {
+    return false;
+  }
+
   /// Returns whether the replica must fetch missing data from its peers before it can participate.
   default boolean isRecovering() {
     return false;
