@@ -106,7 +106,11 @@ public final class Node {
     this.liveness = new MemberLiveness(self, detector, shards, new PeerAdmission(context));
     this.registry =
         new ReplicaRegistry(
-            context, proposals, liveness, () -> mode.enter(NodeOperatingMode.NORMAL));
+            context,
+            proposals,
+            liveness,
+            mode::isUnwritable,
+            () -> mode.enter(NodeOperatingMode.NORMAL));
     this.breakers = new PeerBreakers(self, world.clock(), catalog, world.events());
     this.forwarder =
         new RequestForwarder(

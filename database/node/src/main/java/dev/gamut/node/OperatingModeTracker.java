@@ -46,6 +46,11 @@ final class OperatingModeTracker {
     return mode;
   }
 
+  /// Returns whether any shard cannot write to disk, whatever the current mode is.
+  boolean isUnwritable() {
+    return !full.isEmpty();
+  }
+
   /// Requests a mode. A draining node keeps draining, even if its recovery completes.
   void enter(NodeOperatingMode next) {
     if (requested != NodeOperatingMode.DRAINING) {

@@ -45,6 +45,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Starts, reconfigures and removes this node's replicas, so that it runs exactly those that the
@@ -92,7 +93,7 @@ final class ReplicaRegistry {
   private final CatalogRetryFilter decisions = new CatalogRetryFilter();
   private final DroppedTableCleanup dropped;
   private final CutoverSupervisor cutovers;
-  private final RetainedTables retained = new RetainedTables();
+  private final RetainedTables retained;
   final SequenceReports sequences;
   private final Runnable whenServing;
   private Loop.@Nullable Timer retryTimer;
@@ -114,7 +115,11 @@ final class ReplicaRegistry {
   ///
   /// @param whenServing called once all replicas have started
   ReplicaRegistry(
-      NodeContext node, CatalogProposals proposals, MemberLiveness liveness, Runnable whenServing) {
+      NodeContext node,
+      CatalogProposals proposals,
+      MemberLiveness liveness,
+      BooleanSupplier isDiskFull,
+      Runnable whenServing) {
     NodeSettings settings = node.settings();
     RecoveredJournal recovered = node.world().recovered();
     this.node = node;
@@ -132,6 +137,7 @@ final class ReplicaRegistry {
     this.upgrade = new ClusterUpgrade(node, proposals, liveness);
     this.dropped = new DroppedTableCleanup(shards.first(), proposals, liveness);
     this.cutovers = new CutoverSupervisor(shards.first(), proposals, node.catalog().get());
+    this.retained = new RetainedTables(isDiskFull);
     this.sequences =
         new SequenceReports(
             node,
@@ -211,18 +217,7 @@ final class ReplicaRegistry {
         retained.tables().stream().filter(table -> !tables.containsKey(table.id())).toList();
     unreported.forEach(
         table -> table.partitions().forEach(each -> partitions.put(each.id(), each)));
-    for (RegisteredReplica entry : new ArrayList<>(registered.values())) {
-      PartitionId id = entry.descriptor.id();
-      if (entry.started && id.equals(PartitionId.CATALOG)) {
-        PartitionDescriptor next = CatalogStateMachine.descriptor(catalog.members());
-        // A node that was declared lost is not in `next`. Its catalog replica keeps the old
-        // descriptor, and receives no more catalogs.
-        reconfigureOrRemove(entry, next.replicas().contains(self) ? next : entry.descriptor);
-      } else if (entry.started) {
-        reconfigureOrRemove(entry, partitions.get(id));
-        updateDefinition(entry, tables.get(entry.descriptor.table()));
-      }
-    }
+    updateRunning(catalog, partitions, tables);
     pending.clear();
     wanted.forEach(
         (id, table) -> {
@@ -243,6 +238,24 @@ final class ReplicaRegistry {
     rebalance();
   }
 
+  private void updateRunning(
+      Catalog catalog,
+      Map<PartitionId, PartitionDescriptor> partitions,
+      Map<TableId, Table> tables) {
+    for (RegisteredReplica entry : new ArrayList<>(registered.values())) {
+      PartitionId id = entry.descriptor.id();
+      if (entry.started && id.equals(PartitionId.CATALOG)) {
+        PartitionDescriptor next = CatalogStateMachine.descriptor(catalog.members());
+        // A node that was declared lost is not in `next`. Its catalog replica keeps the old
+        // descriptor, and receives no more catalogs.
+        reconfigureOrRemove(entry, next.replicas().contains(self) ? next : entry.descriptor);
+      } else if (entry.started) {
+        reconfigureOrRemove(entry, partitions.get(id));
+        updateDefinition(entry, tables.get(entry.descriptor.table()));
+      }
+    }
+  }
+
   private void startIfAccepted(Catalog catalog, Table table, PartitionDescriptor partition) {
     StrategyKind kind = table.spec().strategy();
     if (RecoveredReplicas.originOf(partition, kind, self) >= catalog.pending().fromOrigin(self)) {
@@ -253,7 +266,7 @@ final class ReplicaRegistry {
   }
 
   /// Starts the replicas of a dropped table that are still on this node's disk, so that their write
-  /// numbers can be reported. They reject all requests.
+  /// numbers can be reported. They reject requests and ignore their peers.
   private void startForReport(Catalog catalog, Table table) {
     for (PartitionDescriptor partition : table.partitions()) {
       RecoveredGroup group =

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -15,17 +17,18 @@ import org.jspecify.annotations.Nullable;
 /// report of their write numbers ([SequenceReports]). No other node may know those numbers, and a
 /// node that was down or crashes meanwhile must read them from its disk. Runs on the first loop.
 final class RetainedTables {
-  /// The longest time for which a running node retains a table. If the disk is full, the report may
-  /// depend on the space that the table occupies.
-  private static final long RETENTION_NANOS = 5_000_000_000L;
+  /// How long a table's replicas may take to reapply their logs. Writes to the next table of that
+  /// name may be waiting for the report.
+  private static final long REPLAY_NANOS = 30_000_000_000L;
 
+  private final BooleanSupplier isDiskFull;
   private final Map<TableId, Retention> retentions = new TreeMap<>();
 
   private static final class Retention {
     /// The table, or null once its replicas may be removed.
     @Nullable Table table;
 
-    /// When the retention ends, or null until the first call of [#release].
+    /// When the time to reapply the logs ends, or null until the first call of [#release].
     @Nullable Long endNanos;
 
     boolean lacksReplica;
@@ -33,6 +36,10 @@ final class RetainedTables {
     Retention(Table table) {
       this.table = table;
     }
+  }
+
+  RetainedTables(BooleanSupplier isDiskFull) {
+    this.isDiskFull = isDiskFull;
   }
 
   /// Retains the table of a departure that awaits this node's report, if it has a definition.
@@ -43,19 +50,22 @@ final class RetainedTables {
     }
   }
 
-  /// Ends the retention of the tables that are reported or have reached the time limit. Returns
-  /// whether there were any.
+  /// Ends the retention of the tables that are reported, or that could not be read in time. A full
+  /// disk also ends it, because the report may need the table's space. Returns whether any ended.
   ///
   /// @param awaited the departures that still await this node's report
-  boolean release(List<NameDeparture> awaited, long nowNanos) {
+  /// @param isRead whether a table's write numbers have been read completely
+  boolean release(List<NameDeparture> awaited, Predicate<TableId> isRead, long nowNanos) {
     int before = tables().size();
     Set<TableId> unreported =
         awaited.stream().map(NameDeparture::table).collect(Collectors.toSet());
     retentions.keySet().retainAll(unreported);
-    for (Retention each : retentions.values()) {
+    for (Map.Entry<TableId, Retention> entry : retentions.entrySet()) {
+      Retention each = entry.getValue();
       if (each.endNanos == null) {
-        each.endNanos = nowNanos + RETENTION_NANOS;
-      } else if (nowNanos >= each.endNanos) {
+        each.endNanos = nowNanos + REPLAY_NANOS;
+      } else if (isDiskFull.getAsBoolean()
+          || (nowNanos >= each.endNanos && !isRead.test(entry.getKey()))) {
         each.table = null;
       }
     }

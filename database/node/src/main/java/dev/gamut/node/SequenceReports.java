@@ -173,7 +173,8 @@ final class SequenceReports {
       List<NameDeparture> awaited = awaited();
       reports.keySet().retainAll(awaited.stream().map(NameDeparture::number).toList());
       awaited.forEach(this::retry);
-      if (isServing && retained.release(awaited, first.monotonicNanos())) {
+      if (isServing
+          && retained.release(awaited, table -> isRead(table, awaited), first.monotonicNanos())) {
         whenReleased.run();
       }
     }
@@ -195,6 +196,13 @@ final class SequenceReports {
     } else {
       send(departure, report);
     }
+  }
+
+  private boolean isRead(TableId table, List<NameDeparture> awaited) {
+    return awaited.stream()
+        .filter(departure -> departure.table().equals(table))
+        .map(departure -> reports.get(departure.number()))
+        .allMatch(report -> report != null && report.isComplete && report.waitingLoops == 0);
   }
 
   private boolean needsRepeat(NameDeparture departure, Report report) {

@@ -187,7 +187,7 @@ public final class FormerWrites {
   /// been removed already.
   private static boolean recoversAlone(Table table) {
     return table.partitions().stream()
-        .allMatch(each -> each.isLeaderless() || each.replicas().size() == 1);
+        .allMatch(each -> each.isLeaderless() || each.participants().size() == 1);
   }
 
   private void add(ReportSequences report, long instance) {

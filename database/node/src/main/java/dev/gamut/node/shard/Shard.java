@@ -78,6 +78,10 @@ public final class Shard implements ConnectionHost {
   private List<PartitionHost> touched = new ArrayList<>();
   private List<ClientConnection> unflushed = new ArrayList<>();
   private Map<TableId, TableSpec> tables = Map.of();
+
+  /// The dropped tables whose replicas must still finish transactions.
+  private Set<TableId> closing = Set.of();
+
   private Set<TableId> tracked = Set.of();
   private long trackingMillis;
   private TableHistory history = TableHistory.EMPTY;
@@ -261,6 +265,7 @@ public final class Shard implements ConnectionHost {
     views.retain(partition -> access.tableOrSuccessor(partition) != null);
     releases.follow(catalog);
     tables = changed;
+    closing = catalog.dropped().stream().map(Table::id).collect(Collectors.toSet());
     history = catalog.history();
     trackingMillis = catalog.backups().trackingMillis();
     tracked =
@@ -335,7 +340,10 @@ public final class Shard implements ConnectionHost {
   /// Delivers a message from a peer's replica. A message never creates a replica.
   public void receive(NodeId from, PartitionId partition, long epoch, Bytes message) {
     Replica replica = replicas.get(partition);
-    if (replica == null || replica.epoch() != epoch || journal.isStuck()) {
+    if (replica == null
+        || replica.epoch() != epoch
+        || journal.isStuck()
+        || isOfRemovedTable(replica)) {
       return;
     }
     try {
@@ -345,6 +353,14 @@ public final class Shard implements ConnectionHost {
           LogLine.of(
               "message-dropped", "from", from, "partition", partition, "reason", e.getMessage()));
     }
+  }
+
+  /// Returns whether a replica's table has left the catalog. Such a replica runs only until its
+  /// write numbers are reported, and must not form a quorum with a node that has yet to learn of
+  /// the drop.
+  private boolean isOfRemovedTable(Replica replica) {
+    TableId table = replica.descriptor().table();
+    return !tables.containsKey(table) && !table.equals(TableId.CATALOG) && !closing.contains(table);
   }
 
   public void send(NodeId to, PartitionId partition, long epoch, Consumer<ByteWriter> message) {

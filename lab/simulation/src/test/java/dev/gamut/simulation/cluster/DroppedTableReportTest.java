@@ -4,6 +4,7 @@ import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +13,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Condition;
 import dev.gamut.model.OperationId;
@@ -28,8 +30,8 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A node that has the only replica of a table stops around the time of the table's drop. The next
-/// table of that name must reject retries of earlier writes, and accept the same client's new ones.
+/// A node stops around the time of a table's drop. The next table of that name must reject retries
+/// of earlier writes and accept the same client's new ones, and the dropped table must not serve.
 final class DroppedTableReportTest {
   private static final long MILLISECOND = SECOND / 1_000;
 
@@ -61,16 +63,51 @@ final class DroppedTableReportTest {
     assertOnlyNewWritesApply(id);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"false", "true"})
+  void retainedReplicasFormNoQuorumWithANodeThatMissedTheDrop(String sloppy) {
+    cluster.create(
+        TableOptions.create(
+                "t", Map.of("strategy", "leaderless", "replicas", "3", "sloppy", sloppy))
+            .withPartitions(3));
+    SimulatedMachine stale = cluster.machine(owner());
+    SimulatedApplicationClient writer =
+        new SimulatedApplicationClient(
+            cluster.world, "writer", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
+    Call put = MigratingCluster.put("t", "k", "v", new Condition.Always());
+    ThreeSites.write(writer, put);
+    var _ = cluster.world.network().partition(List.of(writer.machine()), othersThan(stale));
+    for (int i = 0; i < 5; i++) {
+      var _ = writer.await(put);
+    }
+    ThreeSites.write(writer, put);
+    stale.pause(200 * SECOND);
+    Call drop = new AdminCall(new CatalogChange.DropTable("t"), false, 60 * SECOND);
+    assertInstanceOf(Reply.Confirmed.class, cluster.call(drop));
+
+    List<Reply> replies = new ArrayList<>();
+    writer.submit(put, replies::add);
+    cluster.world.runFor(MILLISECOND);
+    stale.resume();
+    cluster.world.runFor(2 * TIMEOUT_NANOS);
+
+    assertFalse(
+        replies.getFirst() instanceof Reply.Written(Outcome.Applied _, _), replies::toString);
+  }
+
+  private List<SimulatedMachine> othersThan(SimulatedMachine machine) {
+    return cluster.cluster.machines().stream().filter(each -> each != machine).toList();
+  }
+
   /// Isolates a node as soon as it has applied the drop, so that its report is lost, and kills it.
   private void killOnceDropped(NodeId owner) {
     Node node = requireNonNull(cluster.cluster.node(owner));
     long limitNanos = cluster.world.nowNanos() + 20 * SECOND;
     assertTrue(cluster.world.runUntil(() -> node.catalog().table("t") == null, limitNanos));
-    List<SimulatedMachine> others = new ArrayList<>(cluster.cluster.machines());
-    others.remove(cluster.machine(owner));
+    List<SimulatedMachine> others = othersThan(cluster.machine(owner));
     NetworkPartition cut =
         cluster.world.network().partition(List.of(cluster.machine(owner)), others);
-    cluster.world.runFor(2 * SECOND);
+    cluster.world.runFor(60 * SECOND);
     cluster.stop(owner);
     cluster.world.runFor(5 * SECOND);
     cluster.world.network().mend(cut);
