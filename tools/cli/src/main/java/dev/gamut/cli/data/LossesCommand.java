@@ -117,14 +117,18 @@ public final class LossesCommand extends DataCommand {
     for (int i = 0; i < states.size(); i++) {
       say(told.conflicts().get(i), states.get(i));
     }
-    if (told.conflicts().isEmpty() && told.silent().isEmpty() && !output.isJson()) {
+    List<LossRange> ranges = ranges(client, sources);
+    if (told.conflicts().isEmpty()
+        && told.silent().isEmpty()
+        && ranges.isEmpty()
+        && !output.isJson()) {
       output.progress(
           wanted.key == null
               ? "(no lost writes)"
               : "(no lost writes for this key; use --sort to specify a sort key)");
     }
     LedgerNotes.say(output, told, wanted.limit);
-    sayRanges(client, sources);
+    ranges.forEach(this::say);
     return LedgerOptions.exitCode(told, wanted.limit);
   }
 
@@ -135,18 +139,20 @@ public final class LossesCommand extends DataCommand {
     return isAssumingNotDeleted ? Overwrite.UNRECORDED_DELETE : Overwrite.NEVER;
   }
 
-  /// Prints the periods whose lost writes are not listed yet, or never will be.
-  private void sayRanges(TcpClient client, List<Table> tables) throws InterruptedException {
-    if (client.ask(new Call.GetStatus(connection.timeoutNanos()))
-        instanceof Reply.Statuses(List<Reply.MemberStatus> members)) {
-      for (LossRange range : LossRanges.byNode(tables, members)) {
-        String line = "(" + LossRanges.text(range) + ")";
-        if (output.isJson()) {
-          output.say(line, LossRanges.toMap(range));
-        } else {
-          output.progress(line);
-        }
-      }
+  /// Returns the periods whose lost writes are not listed yet, or never will be.
+  private List<LossRange> ranges(TcpClient client, List<Table> tables) throws InterruptedException {
+    return client.ask(new Call.GetStatus(connection.timeoutNanos()))
+            instanceof Reply.Statuses(List<Reply.MemberStatus> members)
+        ? LossRanges.byNode(tables, members)
+        : List.of();
+  }
+
+  private void say(LossRange range) {
+    String line = "(" + LossRanges.text(range) + ")";
+    if (output.isJson()) {
+      output.say(line, LossRanges.toMap(range));
+    } else {
+      output.progress(line);
     }
   }
 
