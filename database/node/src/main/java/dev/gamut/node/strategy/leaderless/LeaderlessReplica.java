@@ -240,7 +240,7 @@ public final class LeaderlessReplica extends ProtocolEventProcessor<LeaderlessEv
   @Override
   public void handle(NodeCall call) {
     NodeCall held = preparation.retainingMarkers(preparation.withCommitWait(call));
-    batcher.handle(held, () -> dispatch(held));
+    batcher.handle(held, () -> dispatch(preparation.markIfOvertaken(held)));
   }
 
   private void dispatch(NodeCall call) {

@@ -3,6 +3,7 @@ package dev.gamut.node.strategy.leaderless;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
+import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Move;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
@@ -40,6 +41,7 @@ final class LeaderlessRequestGate {
   private final Consumer<NodeCall> dispatch;
   private final UnsafePutRetryCheck unseen;
   private final StaleAttemptFilter overtaken;
+  private final QueriedWrites queried = new QueriedWrites();
   private final Consumer<NodeCall> execute;
   private @Nullable NodeCall compared;
   private @Nullable NodeCall prepared;
@@ -92,6 +94,12 @@ final class LeaderlessRequestGate {
         && call.request().operation() instanceof Operation.Put put
         && put.isUnconditionalWrite()
         && machine.rules().winsByTime(put.value());
+  }
+
+  /// Marks the first attempt of a write as delayed if a retry may have overtaken it
+  /// ([QueriedWrites]). Returns any other call unchanged.
+  NodeCall markIfOvertaken(NodeCall call) {
+    return queried.markIfOvertaken(call, host.monotonicNanos());
   }
 
   /// Wraps the retry of a session's last-writer-wins write, so that its acknowledgment waits until
@@ -300,6 +308,10 @@ final class LeaderlessRequestGate {
   /// protocol must not receive it now. That applies to the messages of polls ([PartitionPolls]),
   /// even finished ones, and to a lookup that must be logged before it is answered.
   boolean receive(NodeId from, LeaderlessMessage message, Runnable redeliver) {
+    if (message instanceof LeaderlessMessage.RetryLookupRequest query
+        && machine.rules().conflict() == ConflictPolicy.LAST_WRITER_WINS) {
+      queried.add(query.name(), host.monotonicNanos());
+    }
     long id =
         switch (message) {
           case LeaderlessMessage.ItemResponse response -> response.id();
