@@ -63,7 +63,11 @@ final class PageBudgetTest {
   @Test
   void aGlobalQueryOfManyDocumentsCompletes() {
     fill(TABLE.withPartitions(1), 600, 0, IndexSpec.global("by", "all", "n"));
-    check(page -> new Call.Query("t", IndexRange.equalTo("by", List.of(1)), page, TERMS));
+    Function<PageRequest, Call.ItemRead> query =
+        page -> new Call.Query("t", IndexRange.equalTo("by", List.of(1)), page, TERMS);
+    check(query);
+    assertEquals(keys, readAll(query, Selection.ALL));
+    assertEquals(keys.reversed(), readAll(query, Selection.ALL.descending()));
   }
 
   private void fill(TableSpec table, int count, int size, IndexSpec... indexes) {

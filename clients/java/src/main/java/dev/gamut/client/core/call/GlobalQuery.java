@@ -124,7 +124,7 @@ final class GlobalQuery extends TimedTask implements IndexOverflowRows.Reads {
     this.range = range;
     this.overflow = new IndexOverflowRows(of, query.range(), this);
     this.startNanos = dispatcher.now();
-    this.budget = PageBudget.of(of.selection(), startNanos, context.deadlineNanos());
+    this.budget = PageBudget.limited(startNanos, context.deadlineNanos());
     this.backlog =
         new IndexBacklog(
             this::askTable,
