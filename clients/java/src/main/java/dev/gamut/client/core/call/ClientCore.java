@@ -52,6 +52,7 @@ import dev.gamut.world.Steps;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -374,8 +375,7 @@ public final class ClientCore {
       case LockCall unused -> locks.begin(context, view, table);
       case Call.OfCatalog of -> changes.execute(context, of.change());
       case Call.OfItems of when knowledge == Knowledge.CACHED ->
-          startOnTable(
-              context.with(reply -> confirm(context, view, reply)), of, requireNonNull(table));
+          startWithCached(context, of, view, requireNonNull(table));
       case Call.OfTable of -> startOnTable(context, of, requireNonNull(table));
       case TableBoundCall unused -> throw Invariant.unreachable("asked for by its id: " + call);
       case Call.GetCatalog unused -> context.reply(new Reply.CatalogIs(view.catalog()));
@@ -408,16 +408,26 @@ public final class ClientCore {
         : ClientErrorMessages.unconfirmedTable(name);
   }
 
+  private void startWithCached(
+      CallContext context, Call.OfItems call, CatalogView view, TableView table) {
+    AtomicBoolean isSent = new AtomicBoolean();
+    startOnTable(context.with(reply -> confirm(context, view, reply, isSent.get())), call, table);
+    isSent.set(true);
+  }
+
   /// Delivers the reply to a call that was planned with the cached catalog. If the reply is a
   /// rejection, the table may have changed since that catalog was fetched. The latest catalog is
   /// then checked, and the call restarts if it defines the table differently.
-  private void confirm(CallContext context, CatalogView used, Reply reply) {
+  ///
+  /// @param isSent false if the client itself rejected the call. If no node can confirm that, the
+  ///   call fails as unavailable, because it may be valid by now
+  private void confirm(CallContext context, CatalogView used, Reply reply, boolean isSent) {
     if (isClosed || !isRejectedByTable(reply)) {
       context.reply(reply);
       return;
     }
     newerCatalog.find(
-        context.with(unused -> context.reply(reply)),
+        context.with(failed -> context.reply(!isSent && isUnavailable(failed) ? failed : reply)),
         knowledge -> {
           CatalogView newest = requireNonNull(dispatcher.catalog().view());
           if (definitions(context.call(), newest).equals(definitions(context.call(), used))) {
@@ -426,6 +436,11 @@ public final class ClientCore {
             steps.run(context.done(), () -> start(context, knowledge));
           }
         });
+  }
+
+  private static boolean isUnavailable(Reply reply) {
+    return reply instanceof Reply.Failed(Failure failure)
+        && failure.reason() == Failure.Reason.UNAVAILABLE;
   }
 
   static boolean isRejectedByTable(Reply reply) {
