@@ -1,6 +1,7 @@
 package dev.gamut.node;
 
 import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
@@ -20,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Compares this node's clock with those of the other nodes, makes the replicas use the majority's
@@ -40,6 +42,9 @@ final class ClockMonitor {
   private final Supplier<Catalog> catalog;
   private final ClusterTimeEstimator clocks;
   private final Set<NodeId> queried = new HashSet<>();
+
+  /// Each peer's round trip to its most distant node, which can exceed all of this node's.
+  private final Map<NodeId, Long> peerRoundTrips = new TreeMap<>();
 
   /// The nodes whose clocks were wrong at the last comparison, with their offsets in milliseconds.
   private Map<NodeId, Long> skewedClocks = Map.of();
@@ -89,17 +94,27 @@ final class ClockMonitor {
       int kind = in.u8();
       long requestNanos = in.i64();
       if (kind == REQUEST) {
-        long wallMillis = ClockReading.midpointMillis(clock.wall());
-        shards
-            .first()
-            .send(from, CHANNEL, 0, out -> out.u8(RESPONSE).i64(requestNanos).i64(wallMillis));
+        shards.first().send(from, CHANNEL, 0, response(requestNanos));
       } else {
         clocks.readResponse(from, in.i64(), requestNanos, clock.monotonicNanos());
+        peerRoundTrips.put(from, in.remaining() > 0 ? in.varint() : 0);
         compare();
       }
     } catch (MalformedException e) {
       shards.first().event(LogLine.of("clock-dropped", "from", from, "reason", e.getMessage()));
     }
+  }
+
+  /// The round trip is omitted if it is negligible. Release 0.5.0 ignores it.
+  private Consumer<ByteWriter> response(long requestNanos) {
+    long wallMillis = ClockReading.midpointMillis(clock.wall());
+    long roundTripNanos = clocks.roundTripNanos();
+    return out -> {
+      out.u8(RESPONSE).i64(requestNanos).i64(wallMillis);
+      if (roundTripNanos > 0) {
+        out.varint(roundTripNanos);
+      }
+    };
   }
 
   private void compare() {
@@ -108,12 +123,15 @@ final class ClockMonitor {
     ClockReading agreed = clocks.agreed(members.size());
     boolean isCertain = agreed != null && clocks.isCertain(agreed, members.size());
     long roundTripNanos = clocks.roundTripNanos();
+    peerRoundTrips.keySet().retainAll(members);
+    long longestNanos = peerRoundTrips.values().stream().reduce(roundTripNanos, Math::max);
     shards.forEach(
         shard -> {
           if (agreed != null) {
             shard.time().follow(agreed, isCertain);
           }
           shard.time().setRoundTrip(roundTripNanos);
+          shard.time().setLongestRoundTrip(longestNanos);
         });
     if (agreed != null) {
       logSkew(clocks.skewed(agreed), isCertain);

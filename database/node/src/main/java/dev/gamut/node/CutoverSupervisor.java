@@ -182,7 +182,8 @@ final class CutoverSupervisor {
       return;
     }
     int roundTrips = RequestPauseLimit.ROUND_TRIPS + ROUND_TRIPS_BEFORE_LOCK;
-    long millis = first.time().withRoundTrips(RequestPauseLimit.NANOS, roundTrips) / 1_000_000;
+    long millis =
+        first.time().withLongestRoundTrips(RequestPauseLimit.NANOS, roundTrips) / 1_000_000;
     long slackMillis = millis - cutover.limitMillis();
     if ((slackMillis < 0 || slackMillis > LIMIT_SLACK_MILLIS)
         && !cutover.withDefaultLimit(millis).equals(cutover)) {

@@ -17,6 +17,7 @@ public final class CachedClock {
   private boolean isRead;
   private boolean isVerified;
   private volatile long roundTripNanos;
+  private long longestRoundTripNanos;
   private Now now = new Now(0, 0);
 
   /// Creates the cached clock of one event loop.
@@ -90,6 +91,16 @@ public final class CachedClock {
   /// Extends a timeout by a number of round trips to the most distant node. Thread-safe.
   public long withRoundTrips(long nanos, int count) {
     return nanos + count * roundTripNanos;
+  }
+
+  public void setLongestRoundTrip(long nanos) {
+    longestRoundTripNanos = nanos;
+  }
+
+  /// Extends a timeout by a number of round trips between the two nodes that are farthest apart.
+  /// Use it for work that another node drives.
+  public long withLongestRoundTrips(long nanos, int count) {
+    return nanos + count * longestRoundTripNanos;
   }
 
   public void invalidate() {

@@ -1,6 +1,7 @@
 package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.model.Condition;
+import dev.gamut.model.Cutover;
 import dev.gamut.model.Key;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableOptions;
@@ -52,6 +54,23 @@ final class CutoverPauseTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
   void withANodeHalfwayBetweenDistantSites(int central) {
+    createAround(central);
+    assertMigratesUnderLoad("consensus");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void theLimitCountsTheLongestRoundTrip(int central) {
+    createAround(central);
+    cluster.world.runFor(15 * SECOND);
+    var _ = cluster.begin(table("consensus", 4));
+    cluster.world.runFor(5 * SECOND);
+
+    long limitMillis = requireNonNull(Cutover.of(cluster.table("t").spec())).limitMillis();
+    assertTrue(limitMillis * 1_000_000 >= 3 * SECOND + 12 * ROUND_TRIP_NANOS, limitMillis + " ms");
+  }
+
+  private void createAround(int central) {
     cluster.create(table("consensus", 3));
     cluster.setRoundTrip(ROUND_TRIP_NANOS);
     LinkProfile half = new LinkProfile(ROUND_TRIP_NANOS / 4, 0, 1L << 30, 1L << 26);
@@ -61,7 +80,6 @@ final class CutoverPauseTest {
         cluster.world.network().between(center, machine, half);
       }
     }
-    assertMigratesUnderLoad("consensus");
   }
 
   @Test
