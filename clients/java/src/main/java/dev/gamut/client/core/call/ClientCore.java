@@ -52,7 +52,6 @@ import dev.gamut.world.Steps;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -410,9 +409,9 @@ public final class ClientCore {
 
   private void startWithCached(
       CallContext context, Call.OfItems call, CatalogView view, TableView table) {
-    AtomicBoolean isSent = new AtomicBoolean();
-    startOnTable(context.with(reply -> confirm(context, view, reply, isSent.get())), call, table);
-    isSent.set(true);
+    boolean[] isSent = {false};
+    startOnTable(context.with(reply -> confirm(context, view, reply, isSent[0])), call, table);
+    isSent[0] = true;
   }
 
   /// Delivers the reply to a call that was planned with the cached catalog. If the reply is a
