@@ -36,6 +36,10 @@ final class ClockMonitor {
   private static final int REQUEST = 0;
   private static final int RESPONSE = 1;
 
+  /// How long a peer's round trips count after its last response. The links of a node that is down
+  /// delay nothing.
+  private static final long RESPONSIVE_NANOS = 10_000_000_000L;
+
   private final NodeId self;
   private final Clock clock;
   private final Shards shards;
@@ -43,8 +47,10 @@ final class ClockMonitor {
   private final ClusterTimeEstimator clocks;
   private final Set<NodeId> queried = new HashSet<>();
 
-  /// Each peer's round trip to its most distant node, which can exceed all of this node's.
-  private final Map<NodeId, Long> peerRoundTrips = new TreeMap<>();
+  /// Each responsive peer's longest round trip, which can exceed all of this node's.
+  private final Map<NodeId, PeerRoundTrip> peerRoundTrips = new TreeMap<>();
+
+  private record PeerRoundTrip(long nanos, long receivedNanos) {}
 
   /// The nodes whose clocks were wrong at the last comparison, with their offsets in milliseconds.
   private Map<NodeId, Long> skewedClocks = Map.of();
@@ -97,7 +103,8 @@ final class ClockMonitor {
         shards.first().send(from, CHANNEL, 0, response(requestNanos));
       } else {
         clocks.readResponse(from, in.i64(), requestNanos, clock.monotonicNanos());
-        peerRoundTrips.put(from, in.remaining() > 0 ? in.varint() : 0);
+        long nanos = in.remaining() > 0 ? in.varint() : 0;
+        peerRoundTrips.put(from, new PeerRoundTrip(nanos, clock.monotonicNanos()));
         compare();
       }
     } catch (MalformedException e) {
@@ -108,7 +115,7 @@ final class ClockMonitor {
   /// The round trip is omitted if it is negligible. Release 0.5.0 ignores it.
   private Consumer<ByteWriter> response(long requestNanos) {
     long wallMillis = ClockReading.midpointMillis(clock.wall());
-    long roundTripNanos = clocks.roundTripNanos();
+    long roundTripNanos = clocks.roundTripNanos(peerRoundTrips.keySet());
     return out -> {
       out.u8(RESPONSE).i64(requestNanos).i64(wallMillis);
       if (roundTripNanos > 0) {
@@ -123,8 +130,7 @@ final class ClockMonitor {
     ClockReading agreed = clocks.agreed(members.size());
     boolean isCertain = agreed != null && clocks.isCertain(agreed, members.size());
     long roundTripNanos = clocks.roundTripNanos();
-    peerRoundTrips.keySet().retainAll(members);
-    long longestNanos = peerRoundTrips.values().stream().reduce(roundTripNanos, Math::max);
+    long longestNanos = longestRoundTripNanos();
     shards.forEach(
         shard -> {
           if (agreed != null) {
@@ -136,6 +142,15 @@ final class ClockMonitor {
     if (agreed != null) {
       logSkew(clocks.skewed(agreed), isCertain);
     }
+  }
+
+  /// Returns the longest round trip between any two responsive nodes.
+  private long longestRoundTripNanos() {
+    long now = clock.monotonicNanos();
+    peerRoundTrips.values().removeIf(each -> now - each.receivedNanos() > RESPONSIVE_NANOS);
+    return peerRoundTrips.values().stream()
+        .mapToLong(PeerRoundTrip::nanos)
+        .reduce(clocks.roundTripNanos(peerRoundTrips.keySet()), Math::max);
   }
 
   /// Returns how far this node's clock is ahead of the majority, or 0 if it is within the

@@ -46,7 +46,16 @@ public final class ClusterTimeEstimator {
 
   /// Returns the estimated round trip to the most distant member ([RoundTripEstimate]).
   public long roundTripNanos() {
-    return roundTrips.values().stream().mapToLong(RoundTripEstimate::nanos).max().orElse(0);
+    return roundTripNanos(roundTrips.keySet());
+  }
+
+  /// Returns the estimated round trip to the most distant of the given nodes.
+  public long roundTripNanos(Collection<NodeId> nodes) {
+    return roundTrips.entrySet().stream()
+        .filter(each -> nodes.contains(each.getKey()))
+        .mapToLong(each -> each.getValue().nanos())
+        .max()
+        .orElse(0);
   }
 
   /// Records a reading of another node's clock, unless the previous one is more precise and still

@@ -70,6 +70,26 @@ final class CutoverPauseTest {
     assertTrue(limitMillis * 1_000_000 >= 3 * SECOND + 12 * ROUND_TRIP_NANOS, limitMillis + " ms");
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void theLimitIgnoresADistantNodeThatIsDown(int distant) {
+    cluster.create(table("consensus", 3));
+    LinkProfile far = new LinkProfile(ROUND_TRIP_NANOS / 2, 0, 1L << 30, 1L << 26);
+    SimulatedMachine remote = cluster.machine(new NodeId(distant));
+    cluster.cluster.machines().stream()
+        .filter(machine -> machine != remote)
+        .forEach(machine -> cluster.world.network().between(remote, machine, far));
+    cluster.world.runFor(15 * SECOND);
+    cluster.stop(new NodeId(distant));
+    cluster.world.runFor(30 * SECOND);
+    // Prevents the cutover.
+    cluster.copier.machine().pause(60 * SECOND);
+    var _ = cluster.begin(table("consensus", 4));
+    cluster.world.runFor(5 * SECOND);
+
+    assertEquals(3_500, requireNonNull(Cutover.of(cluster.table("t").spec())).limitMillis());
+  }
+
   private void createAround(int central) {
     cluster.create(table("consensus", 3));
     cluster.setRoundTrip(ROUND_TRIP_NANOS);
