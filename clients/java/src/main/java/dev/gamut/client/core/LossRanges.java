@@ -1,17 +1,22 @@
 package dev.gamut.client.core;
 
 import dev.gamut.base.JsonFields;
+import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
+import dev.gamut.model.Key;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.wire.LossRange;
 import dev.gamut.wire.NodeStatus;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Collects from the nodes' status reports the *loss ranges* of each partition: the periods whose
 /// acknowledged writes a failover of an asynchronously replicated table may have lost.
@@ -60,6 +65,35 @@ public final class LossRanges {
       }
     }
     return List.copyOf(widest.values());
+  }
+
+  /// Returns a list of lost writes that also names, as unresponsive, the tables' nodes whose status
+  /// is missing. Only they may know of a loss range, so the result may be incomplete.
+  ///
+  /// @param key the key whose lost writes were listed, or null for all keys
+  public static Reply.Conflicts withUnresponsive(
+      Reply.Conflicts listed,
+      List<Table> tables,
+      @Nullable Key key,
+      List<Reply.MemberStatus> members) {
+    Set<NodeId> replicas = new HashSet<>();
+    for (Table table : tables) {
+      for (PartitionDescriptor partition : table.partitions()) {
+        if (key == null || partition.holds(key.encodedKey(table.spec().partitionBy()))) {
+          replicas.addAll(partition.participants());
+        }
+      }
+    }
+    Map<NodeId, Reply.Silence> silent = new TreeMap<>();
+    listed.silent().forEach(each -> silent.put(each.node(), each));
+    for (Reply.MemberStatus each : members) {
+      NodeId node = each.member().id();
+      if (each.status() == null && replicas.contains(node)) {
+        silent.putIfAbsent(node, new Reply.Silence(node, each.trouble()));
+      }
+    }
+    return new Reply.Conflicts(
+        listed.conflicts(), List.copyOf(silent.values()), listed.shortages());
   }
 
   private static String time(long millis) {

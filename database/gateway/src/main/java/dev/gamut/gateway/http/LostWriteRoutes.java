@@ -191,7 +191,7 @@ final class LostWriteRoutes {
                     .thenApply(
                         page -> new Found(page.listed(), page.hasMore(), Map.of(), List.of()))
                     .thenCompose(latest -> withKeys(request, latest))
-                    .thenCompose(latest -> withRanges(request, tables, latest)));
+                    .thenCompose(latest -> withRanges(request, tables, key, latest)));
     return routes.answer(
         exchange,
         found,
@@ -262,7 +262,7 @@ final class LostWriteRoutes {
 
   /// Adds what is not listed yet, or never will be.
   private static CompletableFuture<Found> withRanges(
-      LedgerRequest request, List<Table> tables, Found found) {
+      LedgerRequest request, List<Table> tables, @Nullable Key key, Found found) {
     return request.ledger == Ledger.CONFLICTS
         ? CompletableFuture.completedFuture(found)
         : request
@@ -270,7 +270,7 @@ final class LostWriteRoutes {
             .thenApply(
                 told ->
                     new Found(
-                        found.told(),
+                        LossRanges.withUnresponsive(found.told(), tables, key, told.members()),
                         found.hasMore(),
                         found.now(),
                         LossRanges.byNode(tables, told.members())));

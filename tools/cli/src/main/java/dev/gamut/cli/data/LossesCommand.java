@@ -112,12 +112,15 @@ public final class LossesCommand extends DataCommand {
           ? ledger.restoreAll(overwrite())
           : ledger.restoreLatest(requireNonNull(wanted.keyOf(restore)), overwrite());
     }
-    Reply.Conflicts told = ledger.list(wanted.keyOf(wanted.key), wanted.limit);
+    Key key = wanted.keyOf(wanted.key);
+    Reply.Conflicts listed = ledger.list(key, wanted.limit);
+    List<Reply.MemberStatus> members = client.members(connection.timeoutNanos());
+    Reply.Conflicts told = LossRanges.withUnresponsive(listed, sources, key, members);
     List<State> states = states(client, table, told.conflicts(), connection.timeoutNanos());
     for (int i = 0; i < states.size(); i++) {
       say(told.conflicts().get(i), states.get(i));
     }
-    List<LossRange> ranges = ranges(client, sources);
+    List<LossRange> ranges = LossRanges.byNode(sources, members);
     if (told.conflicts().isEmpty()
         && told.silent().isEmpty()
         && ranges.isEmpty()
@@ -137,14 +140,6 @@ public final class LossesCommand extends DataCommand {
       return Overwrite.ALWAYS;
     }
     return isAssumingNotDeleted ? Overwrite.UNRECORDED_DELETE : Overwrite.NEVER;
-  }
-
-  /// Returns the periods whose lost writes are not listed yet, or never will be.
-  private List<LossRange> ranges(TcpClient client, List<Table> tables) throws InterruptedException {
-    return client.ask(new Call.GetStatus(connection.timeoutNanos()))
-            instanceof Reply.Statuses(List<Reply.MemberStatus> members)
-        ? LossRanges.byNode(tables, members)
-        : List.of();
   }
 
   private void say(LossRange range) {
