@@ -118,7 +118,7 @@ final class ReplicaRegistry {
       NodeContext node,
       CatalogProposals proposals,
       MemberLiveness liveness,
-      BooleanSupplier isDiskFull,
+      BooleanSupplier isDiskUnwritable,
       Runnable whenServing) {
     NodeSettings settings = node.settings();
     RecoveredJournal recovered = node.world().recovered();
@@ -137,7 +137,7 @@ final class ReplicaRegistry {
     this.upgrade = new ClusterUpgrade(node, proposals, liveness);
     this.dropped = new DroppedTableCleanup(shards.first(), proposals, liveness);
     this.cutovers = new CutoverSupervisor(shards.first(), proposals, node.catalog().get());
-    this.retained = new RetainedTables(isDiskFull);
+    this.retained = new RetainedTables(isDiskUnwritable);
     this.sequences =
         new SequenceReports(
             node,

@@ -21,7 +21,7 @@ final class RetainedTables {
   /// name may be waiting for the report.
   private static final long REPLAY_NANOS = 30_000_000_000L;
 
-  private final BooleanSupplier isDiskFull;
+  private final BooleanSupplier isDiskUnwritable;
   private final Map<TableId, Retention> retentions = new TreeMap<>();
 
   private static final class Retention {
@@ -38,8 +38,8 @@ final class RetainedTables {
     }
   }
 
-  RetainedTables(BooleanSupplier isDiskFull) {
-    this.isDiskFull = isDiskFull;
+  RetainedTables(BooleanSupplier isDiskUnwritable) {
+    this.isDiskUnwritable = isDiskUnwritable;
   }
 
   /// Retains the table of a departure that awaits this node's report, if it has a definition.
@@ -50,8 +50,9 @@ final class RetainedTables {
     }
   }
 
-  /// Ends the retention of the tables that are reported, or that could not be read in time. A full
-  /// disk also ends it, because the report may need the table's space. Returns whether any ended.
+  /// Ends the retention of the tables that are reported, or that could not be read in time. An
+  /// unwritable disk also ends it, because the report may need the table's space. Returns whether
+  /// any ended.
   ///
   /// @param awaited the departures that still await this node's report
   /// @param isRead whether a table's write numbers have been read completely
@@ -64,7 +65,7 @@ final class RetainedTables {
       Retention each = entry.getValue();
       if (each.endNanos == null) {
         each.endNanos = nowNanos + REPLAY_NANOS;
-      } else if (isDiskFull.getAsBoolean()
+      } else if (isDiskUnwritable.getAsBoolean()
           || (nowNanos >= each.endNanos && !isRead.test(entry.getKey()))) {
         each.table = null;
       }
