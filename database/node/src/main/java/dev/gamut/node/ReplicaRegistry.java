@@ -19,6 +19,7 @@ import dev.gamut.node.catalog.CatalogStateMachine;
 import dev.gamut.node.catalog.Rebalancing;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.recovery.CatalogRecovery;
+import dev.gamut.node.recovery.JournalRepairMonitor;
 import dev.gamut.node.recovery.OlderCopyMonitor;
 import dev.gamut.node.recovery.RecoveredReplicas;
 import dev.gamut.node.shard.NodeContext;
@@ -84,6 +85,7 @@ final class ReplicaRegistry {
   private final CatalogRecovery catalogRecovery;
   private final PartitionHost.NodeServices surroundings;
   private final OlderCopyMonitor olderCopyMonitor;
+  private final JournalRepairMonitor journalRepair;
   private final MemberAnnouncement announcement;
   private final ReplicaAcceptance acceptance;
   private final MemberCheck memberCheck;
@@ -132,6 +134,7 @@ final class ReplicaRegistry {
     this.catalogRecovery =
         new CatalogRecovery(settings, node.catalog(), shards.first(), recoveredReplicas);
     this.olderCopyMonitor = new OlderCopyMonitor(node, recoveredReplicas, liveness.admission());
+    this.journalRepair = new JournalRepairMonitor(node);
     this.proposals = proposals;
     this.liveness = liveness;
     this.upgrade = new ClusterUpgrade(node, proposals, liveness);
@@ -303,6 +306,14 @@ final class ReplicaRegistry {
     olderCopyMonitor.runMaintenance(isCaughtUp);
     recoveredReplicas.forcedRebuilds(node.catalog().get(), self).forEach(proposals::submit);
     memberCheck.runMaintenance();
+    if (journalRepair.isDue() && isCaughtUp && haveAllStarted()) {
+      journalRepair.check();
+    }
+  }
+
+  private boolean haveAllStarted() {
+    return catalogRecovery.isCurrent()
+        && registered.values().stream().allMatch(entry -> entry.started && !entry.startFailed);
   }
 
   /// On the catalog leader, proposes the replica moves that are due, and advances cutovers and the

@@ -442,6 +442,11 @@ public final class Raft {
     return state.behind || state.installing;
   }
 
+  /// Returns whether the group has yet to log that this replica may have lost its latest entries.
+  public boolean hasUnrecordedLoss() {
+    return state.hasUnrecordedLoss;
+  }
+
   /// Returns the membership according to the local log. The latest list is in effect, and is known
   /// to be committed once none is pending. A removed replica usually finds itself missing from the
   /// list, but is not guaranteed to learn of its removal.

@@ -12,6 +12,8 @@ import dev.gamut.storage.journal.GroupCommit.GroupCommitResult;
 import dev.gamut.storage.journal.recovery.JournalRecovery;
 import dev.gamut.storage.journal.recovery.JournalRecovery.EntryEpoch;
 import dev.gamut.storage.journal.recovery.JournalRecovery.JournalParts;
+import dev.gamut.storage.journal.recovery.JournalRecovery.RecoveryReport;
+import dev.gamut.storage.journal.recovery.RepairedDamage;
 import dev.gamut.storage.journal.segment.GroupLog;
 import dev.gamut.storage.journal.segment.GroupLog.LogConsumer;
 import dev.gamut.storage.journal.segment.JournalConfig;
@@ -114,6 +116,20 @@ public final class Journal implements AutoCloseable {
   private static RecoveredGroup recovered(GroupLog log, boolean suspect) {
     return new RecoveredGroup(
         idOf(log), log.state, log.first(), log.last(), log.damaged, suspect, log.takeEpochs());
+  }
+
+  /// Stops later recoveries from reporting the damage in `report`. Groups that are marked as
+  /// damaged remain so.
+  ///
+  /// @param done receives false after an I/O error
+  public void markRepaired(RecoveryReport report, Loop replyTo, Consumer<Boolean> done) {
+    dependencies.reader.submit(
+        () -> {
+          new RepairedDamage(dependencies.disk, id).record(report.damage());
+          return true;
+        },
+        replyTo,
+        result -> done.accept(result.failure() == null));
   }
 
   /// Creates a loop's appender. Must be called once, on that loop.

@@ -1,5 +1,6 @@
 package dev.gamut.storage.journal;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -62,13 +63,7 @@ final class FailingReadsTest {
 
   @Test
   void zerosInPlaceOfTheLastBatchMakeEveryGroupSuspect() throws IOException {
-    failToOpenAtLastBatch();
-    for (String name : segmentNames()) {
-      try (var file = disk.open(name)) {
-        file.write(SECTOR, new byte[SEGMENT - SECTOR], 0, SEGMENT - SECTOR);
-        file.sync();
-      }
-    }
+    zeroLastBatch();
 
     for (int start = 0; start < 2; start++) {
       RecoveredJournal recovered = recover();
@@ -77,6 +72,81 @@ final class FailingReadsTest {
       assertTrue(group.suspect());
       assertTrue(recovered.report().unexplained());
       assertFalse(group.damaged(), recovered.report().toString());
+    }
+  }
+
+  @Test
+  void aRepairedLossIsIgnoredButTheSameLossAgainIsNot() throws IOException {
+    zeroLastBatch();
+    markRepaired(recover());
+    RecoveredJournal repaired = recover();
+    assertFalse(requireNonNull(repaired.groups().get(GROUP)).suspect());
+    assertFalse(repaired.report().unexplained());
+    assertEquals(segmentNames(), disk.list());
+
+    failToOpenAtSecondSector();
+    markRepaired(recover());
+    failToOpenAtSecondSector();
+    assertTrue(requireNonNull(recover().groups().get(GROUP)).suspect());
+  }
+
+  @Test
+  void newCorruptionAfterARepairIsReported() throws IOException {
+    for (int index = 1; index <= 3; index++) {
+      appender.entry(OTHER, index, Bytes.utf8("entry number " + index));
+      appender.commit(() -> {});
+      world.settle(10 * PROBE_NANOS);
+    }
+    appender.entry(GROUP, 2, ENTRY);
+    appender.commit(() -> {});
+    world.settle(10 * PROBE_NANOS);
+
+    corruptEntry(1);
+    RecoveredJournal damaged = recover();
+    assertTrue(requireNonNull(damaged.groups().get(GROUP)).suspect());
+    assertTrue(requireNonNull(damaged.groups().get(OTHER)).damaged(), damaged.report().toString());
+    markRepaired(damaged);
+    RecoveredJournal repaired = recover();
+    assertFalse(requireNonNull(repaired.groups().get(GROUP)).suspect());
+    assertTrue(requireNonNull(repaired.groups().get(OTHER)).damaged());
+
+    corruptEntry(3);
+    assertTrue(requireNonNull(recover().groups().get(GROUP)).suspect());
+  }
+
+  private void corruptEntry(int index) throws IOException {
+    for (String name : segmentNames()) {
+      byte[] bytes = new byte[SEGMENT];
+      try (var file = disk.open(name)) {
+        int _ = file.read(0, bytes, 0, SEGMENT);
+      }
+      int offset = new String(bytes, ISO_8859_1).indexOf("entry number " + index);
+      if (offset >= 0) {
+        disk.flipBit(name, 8L * offset);
+      }
+    }
+  }
+
+  private void markRepaired(RecoveredJournal recovered) {
+    List<Boolean> results = new ArrayList<>();
+    recovered.journal().markRepaired(recovered.report(), loop, results::add);
+    world.settle(10 * PROBE_NANOS);
+    assertEquals(List.of(true), results);
+  }
+
+  private void failToOpenAtSecondSector() throws IOException {
+    segmentNames().forEach(name -> disk.makeUnreadable(name, 1));
+    assertThrows(JournalReadException.class, this::open);
+    disk.zeroUnreadable();
+  }
+
+  private void zeroLastBatch() throws IOException {
+    failToOpenAtLastBatch();
+    for (String name : segmentNames()) {
+      try (var file = disk.open(name)) {
+        file.write(SECTOR, new byte[SEGMENT - SECTOR], 0, SEGMENT - SECTOR);
+        file.sync();
+      }
     }
   }
 

@@ -30,11 +30,13 @@ import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Two of three nodes acknowledge a write. One stops, and the other starts from a rescue copy that
-/// has zeros in place of the write. It must not elect a leader with the third node.
+/// Starts one of three nodes from a rescue copy, which has zeros in place of a write.
 final class RescueCopyTest {
   private static final int SECTOR = 512;
 
+  /// Only two nodes have acknowledged the write. While the other one is down, the rescued node must
+  /// not elect a leader with the third.
+  ///
   /// @param isNew whether the zeros also cover the first records of the replica
   @ParameterizedTest
   @CsvSource({"false, 1", "true, 3", "true, 5"})
@@ -62,7 +64,7 @@ final class RescueCopyTest {
     servers.world.runFor(SECOND / 50);
     servers.stop(witness);
     machine.crash();
-    makeChangesUnreadable(machine.hardware(), before);
+    makeChangesUnreadable(machine.hardware(), before, segments(machine.hardware()));
 
     start(servers, rescued);
     start(servers, absent);
@@ -75,6 +77,44 @@ final class RescueCopyTest {
     Item item = requireNonNull(assertInstanceOf(Reply.Read.class, reply).item());
     assertEquals(
         List.of("first"), item.siblings().stream().map(each -> each.value().asText()).toList());
+  }
+
+  /// @param isAtEnd whether the zeros are at the end of the journal, or before later records
+  @ParameterizedTest
+  @CsvSource({"true, 1", "false, 1", "true, 2", "false, 2"})
+  void aRepairedNodeFormsAMajorityAfterARestart(boolean isAtEnd, long seed) throws IOException {
+    MigratingCluster servers =
+        new MigratingCluster(3, seed, FaultMix.quiet().with(FaultKind.SECTOR_UNREADABLE, 1e-9));
+    List<NodeId> nodes = servers.catalog().members().stream().map(Member::id).toList();
+    NodeId rescued = nodes.stream().filter(servers.cluster::mayLose).findFirst().orElseThrow();
+    NodeId other = nodes.stream().filter(node -> !node.equals(rescued)).findFirst().orElseThrow();
+    SimulatedMachine machine = servers.machine(rescued);
+    servers.create(TableSpec.consensus("t").withReplicas(3).withPartitions(1));
+    servers.world.runFor(5 * SECOND);
+
+    Map<String, byte[]> before = segments(machine.hardware());
+    assertTrue(put(servers, "x".repeat(2 * SECTOR)));
+    servers.world.runFor(SECOND / 50);
+    Map<String, byte[]> after = segments(machine.hardware());
+    if (!isAtEnd) {
+      assertTrue(put(servers, "y".repeat(2 * SECTOR)));
+      servers.world.runFor(SECOND);
+    }
+    machine.crash();
+    makeChangesUnreadable(machine.hardware(), before, after);
+    start(servers, rescued);
+    servers.world.runFor(20 * SECOND);
+
+    servers.stop(other);
+    servers.stop(rescued);
+    start(servers, rescued);
+    servers.world.runFor(15 * SECOND);
+    assertTrue(put(servers, "z"));
+  }
+
+  private static boolean put(MigratingCluster servers, String text) {
+    return SimulatedColocatedClient.isApplied(
+        servers.call(MigratingCluster.put("t", "k", text, new Condition.Always())));
   }
 
   private static boolean putIfAbsent(MigratingCluster servers, String text) {
@@ -101,17 +141,16 @@ final class RescueCopyTest {
     return contents;
   }
 
-  private static void makeChangesUnreadable(MemoryDisk disk, Map<String, byte[]> before)
-      throws IOException {
-    segments(disk)
-        .forEach(
-            (name, now) -> {
-              byte[] old = before.getOrDefault(name, new byte[now.length]);
-              for (int at = 0; at < now.length; at += SECTOR) {
-                if (!Arrays.equals(old, at, at + SECTOR, now, at, at + SECTOR)) {
-                  disk.makeUnreadable(name, at / SECTOR);
-                }
-              }
-            });
+  private static void makeChangesUnreadable(
+      MemoryDisk disk, Map<String, byte[]> before, Map<String, byte[]> after) {
+    after.forEach(
+        (name, now) -> {
+          byte[] old = before.getOrDefault(name, new byte[now.length]);
+          for (int at = 0; at < now.length; at += SECTOR) {
+            if (!Arrays.equals(old, at, at + SECTOR, now, at, at + SECTOR)) {
+              disk.makeUnreadable(name, at / SECTOR);
+            }
+          }
+        });
   }
 }

@@ -521,6 +521,11 @@ public final class ConsensusReplica extends ProtocolEventProcessor<RaftEvent> im
   }
 
   @Override
+  public boolean hasUnrecordedLoss() {
+    return raft.hasUnrecordedLoss();
+  }
+
+  @Override
   public NodeStatus.ReplicaStatus status() {
     return status.get(applier.position().index(), host.monotonicNanos());
   }

@@ -84,6 +84,12 @@ public interface Replica {
     return false;
   }
 
+  /// Returns whether the replica may have lost journal records, and would forget that in a restart
+  /// unless the journal reported its damage again.
+  default boolean hasUnrecordedLoss() {
+    return false;
+  }
+
   NodeStatus.ReplicaStatus status();
 
   /// Adds the replica's metrics to the node's status.

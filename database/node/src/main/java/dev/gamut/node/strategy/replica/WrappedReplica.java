@@ -56,6 +56,11 @@ public abstract class WrappedReplica implements Replica {
   }
 
   @Override
+  public final boolean hasUnrecordedLoss() {
+    return log.hasUnrecordedLoss();
+  }
+
+  @Override
   public final NodeStatus.ReplicaStatus status() {
     return log.status();
   }

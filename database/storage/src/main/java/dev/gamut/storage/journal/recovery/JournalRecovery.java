@@ -55,7 +55,8 @@ public final class JournalRecovery {
   /// The findings at the opening of the journal.
   ///
   /// @param tornBytes dropped behind the last whole batch: never acknowledged
-  /// @param damage what was durable and is bad or missing, a line each, for people
+  /// @param damage what was durable and is bad or missing, a line each, for people; empty if all of
+  ///   it is [RepairedDamage]
   /// @param unexplained a bad place may have held records of groups that nothing else mentions
   public record RecoveryReport(
       int segments,
@@ -138,14 +139,20 @@ public final class JournalRecovery {
     freeTheRest(opened, oldest);
     makeReady(opened);
     List<GroupLog> newlyDamaged = replay.judge();
+    RepairedDamage repaired = new RepairedDamage(disk, journal);
+    if (replay.damage().isEmpty()) {
+      repaired.delete();
+    }
+    boolean isRepaired =
+        newlyDamaged.isEmpty() && !replay.isEndDoubtful() && repaired.includes(replay.damage());
     RecoveryReport report =
         new RecoveryReport(
             segments.count(),
             scan.batches(),
             replay.records(),
             scan.tornBytes(),
-            replay.damage(),
-            replay.isUnexplained());
+            isRepaired ? List.of() : replay.damage(),
+            !isRepaired && replay.isUnexplained());
     return new Result(opened, newlyDamaged, report);
   }
 

@@ -52,6 +52,10 @@ public final class JournalReplay {
     return badPlacesExplained < badPlaces || isEndDoubtful;
   }
 
+  boolean isEndDoubtful() {
+    return isEndDoubtful;
+  }
+
   void segmentBegins() {
     rollIsWhole = false;
   }

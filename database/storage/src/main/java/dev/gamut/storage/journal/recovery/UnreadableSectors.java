@@ -17,7 +17,7 @@ import java.util.OptionalInt;
 /// A failed recovery therefore lists the sectors in the file `journal-unreadable`, as ranges of
 /// `slot i32 · from i32 · to i32`. If a later recovery finds zeros in one of them where the log
 /// ends, it renames the file to `journal-zeroed-SEGMENT`. Like a corrupt record, that counts as
-/// damage until the segment is recycled.
+/// damage until the segment is recycled or [RepairedDamage] records the repair.
 final class UnreadableSectors {
   private static final String LIST = "journal-unreadable";
   private static final String ZEROED = "journal-zeroed-";
@@ -170,5 +170,9 @@ final class UnreadableSectors {
       }
     }
     return isRetained;
+  }
+
+  void forgetZeroed() throws IOException {
+    boolean _ = wereZeroed(disk.list(), Integer.MAX_VALUE);
   }
 }
