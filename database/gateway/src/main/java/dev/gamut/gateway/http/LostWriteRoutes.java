@@ -190,8 +190,7 @@ final class LostWriteRoutes {
                     .page(tables.getFirst().name(), key, limit)
                     .thenApply(
                         page -> new Found(page.listed(), page.hasMore(), Map.of(), List.of()))
-                    .thenCompose(latest -> withKeys(request, latest))
-                    .thenCompose(latest -> withRanges(request, tables, key, latest)));
+                    .thenCompose(latest -> withDetails(request, tables, key, latest)));
     return routes.answer(
         exchange,
         found,
@@ -260,20 +259,22 @@ final class LostWriteRoutes {
     }
   }
 
-  /// Adds what is not listed yet, or never will be.
-  private static CompletableFuture<Found> withRanges(
-      LedgerRequest request, List<Table> tables, @Nullable Key key, Found found) {
-    return request.ledger == Ledger.CONFLICTS
-        ? CompletableFuture.completedFuture(found)
-        : request
-            .ask(new Call.GetStatus(request.timeoutNanos()), Reply.Statuses.class)
-            .thenApply(
-                told ->
-                    new Found(
-                        LossRanges.withUnresponsive(found.told(), tables, key, told.members()),
-                        found.hasMore(),
-                        found.now(),
-                        LossRanges.byNode(tables, told.members())));
+  /// Adds the keys' current states and the loss ranges. They are requested concurrently, because an
+  /// unresponsive node can make either request use up the deadline.
+  private CompletableFuture<Found> withDetails(
+      LedgerRequest request, List<Table> tables, @Nullable Key key, Found listed) {
+    CompletableFuture<Found> withKeys = withKeys(request, listed);
+    if (request.ledger == Ledger.CONFLICTS) {
+      return withKeys;
+    }
+    return withKeys.thenCombine(
+        request.ask(new Call.GetStatus(request.timeoutNanos()), Reply.Statuses.class),
+        (found, statuses) ->
+            new Found(
+                LossRanges.withUnresponsive(found.told(), tables, key, statuses.members()),
+                found.hasMore(),
+                found.now(),
+                LossRanges.byNode(tables, statuses.members())));
   }
 
   private static void writeConflicts(JsonGenerator json, Found found, Table table) {

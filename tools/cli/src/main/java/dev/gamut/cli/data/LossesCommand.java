@@ -108,6 +108,8 @@ public final class LossesCommand extends DataCommand {
       requireSingleLeader(table.spec());
     }
     if (restore != null || isRestoringAll) {
+      LossRanges.byNode(sources, client.members(connection.timeoutNanos()))
+          .forEach(range -> output.progress("(" + LossRanges.text(range) + ")"));
       return restore == null
           ? ledger.restoreAll(overwrite())
           : ledger.restoreLatest(requireNonNull(wanted.keyOf(restore)), overwrite());
