@@ -86,10 +86,10 @@ final class FollowerProgress {
   /// Whether the leader detected the follower's latest loss. The follower then continues to vote.
   boolean isUnawareOfLoss;
 
-  /// Whether the leader has appended a `Joined` entry for the follower in this term.
+  /// Whether the leader has appended a log adoption entry for the follower in this term.
   boolean joined;
 
-  /// The index of the `Joined` entry that records that the follower has adopted this term's log.
+  /// The index of the entry that records that the follower has adopted this term's log.
   long joinedIndex;
 
   /// The first heartbeat round whose responses let the follower count toward majorities again.
