@@ -306,14 +306,18 @@ final class ReplicaRegistry {
     olderCopyMonitor.runMaintenance(isCaughtUp);
     recoveredReplicas.forcedRebuilds(node.catalog().get(), self).forEach(proposals::submit);
     memberCheck.runMaintenance();
-    if (journalRepair.isDue() && isCaughtUp && haveAllStarted()) {
+    if (journalRepair.isDue()
+        && isCaughtUp
+        && catalogRecovery.isCurrent()
+        && registered.values().stream().allMatch(this::isRecovered)) {
       journalRepair.check();
     }
   }
 
-  private boolean haveAllStarted() {
-    return catalogRecovery.isCurrent()
-        && registered.values().stream().allMatch(entry -> entry.started && !entry.startFailed);
+  private boolean isRecovered(RegisteredReplica entry) {
+    return entry.started
+        && !entry.startFailed
+        && !recoveredReplicas.hasUnrecordedLoss(entry.descriptor, self);
   }
 
   /// On the catalog leader, proposes the replica moves that are due, and advances cutovers and the

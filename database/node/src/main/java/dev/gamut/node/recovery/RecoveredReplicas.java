@@ -144,6 +144,15 @@ public final class RecoveredReplicas {
     return isDoubted ? RecoveredGroup.damaged(id, Bytes.EMPTY) : null;
   }
 
+  /// Returns whether a leaderless replica counts as damaged only because the journal has lost
+  /// records that cannot be attributed. Unlike a Raft replica, it stores no marker of that.
+  public boolean hasUnrecordedLoss(PartitionDescriptor partition, NodeId self) {
+    return partition.isLeaderless()
+        && !groups.containsKey(partition.id())
+        && !ended.contains(partition.id())
+        && partition.originOf(self) < doubtedBelow;
+  }
+
   /// Returns whether a Raft replica must vote although it comes from an outdated copy of the disk.
   /// Normally it would first recover from the other voters, but that is impossible if too many of
   /// them are outdated too.

@@ -71,6 +71,19 @@ final class RecoveredReplicasTest {
   }
 
   @Test
+  void onlyAReplicaThatIsMissingFromADamagedJournalHasAnUnrecordedLoss() {
+    PartitionDescriptor partition = catalog.tablesWithReplicas().getFirst().partitions().getFirst();
+    Map<PartitionId, RecoveredGroup> damaged =
+        Map.of(PARTITION, group(PARTITION, mark(EPOCH), true));
+    assertEquals(
+        List.of(true, false, false),
+        List.of(
+            new RecoveredReplicas(Map.of(), true).hasUnrecordedLoss(partition, SELF),
+            new RecoveredReplicas(Map.of(), false).hasUnrecordedLoss(partition, SELF),
+            new RecoveredReplicas(damaged, true).hasUnrecordedLoss(partition, SELF)));
+  }
+
+  @Test
   void aReplicaThatTheCatalogGivesToOthersHasLeft() {
     RecoveredGroup gone = group(PARTITION, mark(EPOCH), false);
     assertEquals(List.of(PARTITION), left(gone, Set.of()));

@@ -13,9 +13,11 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.io.Disk;
 import dev.gamut.model.Condition;
+import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Member;
+import dev.gamut.model.Quorums;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
@@ -79,6 +81,8 @@ final class RescueCopyTest {
         List.of("first"), item.siblings().stream().map(each -> each.value().asText()).toList());
   }
 
+  /// Corruption also quarantines the leaderless replica, which then waits for an operator.
+  ///
   /// @param isAtEnd whether the zeros are at the end of the journal, or before later records
   @ParameterizedTest
   @CsvSource({"true, 1", "false, 1", "true, 2", "false, 2"})
@@ -90,14 +94,17 @@ final class RescueCopyTest {
     NodeId other = nodes.stream().filter(node -> !node.equals(rescued)).findFirst().orElseThrow();
     SimulatedMachine machine = servers.machine(rescued);
     servers.create(TableSpec.consensus("t").withReplicas(3).withPartitions(1));
+    Quorums oneCopy = new Quorums(3, 1, false, ConflictPolicy.LAST_WRITER_WINS);
+    servers.create(TableSpec.leaderless("u").withReplicas(3).withPartitions(1).with(oneCopy));
     servers.world.runFor(5 * SECOND);
 
     Map<String, byte[]> before = segments(machine.hardware());
-    assertTrue(put(servers, "x".repeat(2 * SECTOR)));
+    assertTrue(put(servers, "t", "x".repeat(2 * SECTOR)));
+    assertTrue(put(servers, "u", "x"));
     servers.world.runFor(SECOND / 50);
     Map<String, byte[]> after = segments(machine.hardware());
     if (!isAtEnd) {
-      assertTrue(put(servers, "y".repeat(2 * SECTOR)));
+      assertTrue(put(servers, "t", "y".repeat(2 * SECTOR)));
       servers.world.runFor(SECOND);
     }
     machine.crash();
@@ -109,12 +116,12 @@ final class RescueCopyTest {
     servers.stop(rescued);
     start(servers, rescued);
     servers.world.runFor(15 * SECOND);
-    assertTrue(put(servers, "z"));
+    assertTrue(put(servers, "t", "z"));
   }
 
-  private static boolean put(MigratingCluster servers, String text) {
+  private static boolean put(MigratingCluster servers, String table, String text) {
     return SimulatedColocatedClient.isApplied(
-        servers.call(MigratingCluster.put("t", "k", text, new Condition.Always())));
+        servers.call(MigratingCluster.put(table, "k", text, new Condition.Always())));
   }
 
   private static boolean putIfAbsent(MigratingCluster servers, String text) {

@@ -59,11 +59,6 @@ public final class DamagedReplica extends UnresponsiveReplicaStub {
     return rebuildRisk() == null;
   }
 
-  @Override
-  public boolean hasUnrecordedLoss() {
-    return true;
-  }
-
   private @Nullable String rebuildRisk() {
     if (TableState.of(table).isTarget()) {
       // All data of a migration target is also in the source table, so a rebuild is safe.
