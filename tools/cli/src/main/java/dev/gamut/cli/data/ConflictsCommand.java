@@ -81,9 +81,11 @@ public final class ConflictsCommand extends DataCommand {
     Key key = wanted.keyOf(wanted.key);
     if (restore != null) {
       Overwrite overwrite = isOverwriting ? Overwrite.ALWAYS : Overwrite.NEVER;
-      return key == null
-          ? ledger.restoreLatest(requireNonNull(wanted.keyOf(restore)), overwrite)
-          : restore(ledger, key, version(restore), overwrite);
+      if (key != null) {
+        return restore(ledger, key, version(restore), overwrite);
+      }
+      Key restored = requireNonNull(wanted.keyOf(restore));
+      return ledger.restoreLatest(ledger.list(restored, LostWrites.ALL), restored, overwrite);
     }
     Reply.Conflicts told = ledger.list(key, wanted.limit);
     told.conflicts().forEach(this::say);

@@ -54,8 +54,10 @@ final class LedgerClient {
   }
 
   /// Restores the last lost write of a key.
-  ExitCode restoreLatest(Key key, Overwrite overwrite) throws InterruptedException {
-    Reply.Conflicts listed = list(key, LostWrites.ALL);
+  ///
+  /// @param listed all lost writes of the key
+  ExitCode restoreLatest(Reply.Conflicts listed, Key key, Overwrite overwrite)
+      throws InterruptedException {
     Reply.Conflict loss = LostWrites.latestByKey(listed).get(key);
     if (loss == null) {
       throw CommandException.refused(
@@ -107,8 +109,9 @@ final class LedgerClient {
   }
 
   /// Restores the last lost write of every key.
-  ExitCode restoreAll(Overwrite overwrite) throws InterruptedException {
-    Reply.Conflicts listed = list(null, LostWrites.ALL);
+  ///
+  /// @param listed all lost writes of the table
+  ExitCode restoreAll(Reply.Conflicts listed, Overwrite overwrite) throws InterruptedException {
     int restored = 0;
     int same = 0;
     int later = 0;

@@ -1,7 +1,6 @@
 package dev.gamut.cli.data;
 
-import static java.util.Objects.requireNonNull;
-
+import dev.gamut.admin.LostWrites;
 import dev.gamut.admin.LostWrites.Overwrite;
 import dev.gamut.backup.item.ExportedItemFields;
 import dev.gamut.backup.item.LostWrite;
@@ -107,22 +106,22 @@ public final class LossesCommand extends DataCommand {
     if (sources.isEmpty()) {
       requireSingleLeader(table.spec());
     }
-    if (restore != null || isRestoringAll) {
-      LossRanges.byNode(sources, client.members(connection.timeoutNanos()))
-          .forEach(range -> output.progress("(" + LossRanges.text(range) + ")"));
-      return restore == null
-          ? ledger.restoreAll(overwrite())
-          : ledger.restoreLatest(requireNonNull(wanted.keyOf(restore)), overwrite());
-    }
-    Key key = wanted.keyOf(wanted.key);
-    Reply.Conflicts listed = ledger.list(key, wanted.limit);
+    boolean isRestoring = restore != null || isRestoringAll;
+    Key key = wanted.keyOf(restore == null ? wanted.key : restore);
+    Reply.Conflicts listed = ledger.list(key, isRestoring ? LostWrites.ALL : wanted.limit);
     List<Reply.MemberStatus> members = client.members(connection.timeoutNanos());
     Reply.Conflicts told = LossRanges.withUnresponsive(listed, sources, key, members);
+    List<LossRange> ranges = LossRanges.byNode(sources, members);
+    if (isRestoring) {
+      ranges.forEach(range -> output.progress("(" + LossRanges.text(range) + ")"));
+      return key == null
+          ? ledger.restoreAll(told, overwrite())
+          : ledger.restoreLatest(told, key, overwrite());
+    }
     List<State> states = states(client, table, told.conflicts(), connection.timeoutNanos());
     for (int i = 0; i < states.size(); i++) {
       say(told.conflicts().get(i), states.get(i));
     }
-    List<LossRange> ranges = LossRanges.byNode(sources, members);
     if (told.conflicts().isEmpty()
         && told.silent().isEmpty()
         && ranges.isEmpty()
