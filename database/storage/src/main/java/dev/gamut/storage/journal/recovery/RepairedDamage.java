@@ -1,14 +1,13 @@
 package dev.gamut.storage.journal.recovery;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Crc32c;
 import dev.gamut.io.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.zip.CRC32C;
 
 /// Records which damage in the journal the node has already handled. A corrupt region remains on
 /// disk until its segment is recycled, and must not make all replicas suspect at every start.
@@ -67,8 +66,6 @@ public final class RepairedDamage {
   }
 
   private int checksum(String finding) {
-    CRC32C crc = new CRC32C();
-    crc.update((journal + " " + finding).getBytes(UTF_8));
-    return (int) crc.getValue();
+    return Crc32c.of(Bytes.utf8(journal + " " + finding));
   }
 }
