@@ -75,10 +75,7 @@ final class RescueCopyTest {
 
     start(servers, witness);
     servers.world.runFor(40 * SECOND);
-    Reply reply = servers.call(new Call.Get("t", Key.of("k"), ReadTerms.within(5 * SECOND)));
-    Item item = requireNonNull(assertInstanceOf(Reply.Read.class, reply).item());
-    assertEquals(
-        List.of("first"), item.siblings().stream().map(each -> each.value().asText()).toList());
+    assertEquals(List.of("first"), values(get(servers)));
   }
 
   /// Corruption also quarantines the leaderless replica, which then waits for an operator.
@@ -117,6 +114,60 @@ final class RescueCopyTest {
     start(servers, rescued);
     servers.world.runFor(15 * SECOND);
     assertTrue(put(servers, "t", "z"));
+  }
+
+  /// The rescued node and the third must not form a quorum that misses the write.
+  ///
+  /// @param isConditional whether the writes use Paxos
+  @ParameterizedTest
+  @CsvSource({"false, 1", "true, 2"})
+  void aLeaderlessQuorumIncludesAnAcknowledgedWrite(boolean isConditional, long seed)
+      throws IOException {
+    MigratingCluster servers =
+        new MigratingCluster(3, seed, FaultMix.quiet().with(FaultKind.SECTOR_UNREADABLE, 1e-9));
+    List<NodeId> nodes = servers.catalog().members().stream().map(Member::id).toList();
+    NodeId rescued = nodes.stream().filter(servers.cluster::mayLose).findFirst().orElseThrow();
+    List<NodeId> others = nodes.stream().filter(node -> !node.equals(rescued)).toList();
+    NodeId witness = others.getFirst();
+    NodeId absent = others.getLast();
+    SimulatedMachine machine = servers.machine(rescued);
+    Quorums majority = new Quorums(2, 2, false, ConflictPolicy.LAST_WRITER_WINS);
+    servers.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(majority));
+    servers.world.runFor(5 * SECOND);
+    servers.stop(absent);
+    servers.world.runFor(10 * SECOND);
+
+    Map<String, byte[]> before = segments(machine.hardware());
+    assertTrue(isConditional ? putIfAbsent(servers, "first") : put(servers, "t", "first"));
+    servers.world.runFor(SECOND / 50);
+    servers.stop(witness);
+    machine.crash();
+    makeChangesUnreadable(machine.hardware(), before, segments(machine.hardware()));
+    start(servers, rescued);
+    start(servers, absent);
+    servers.world.runFor(20 * SECOND);
+    assertInstanceOf(Reply.Failed.class, get(servers));
+
+    servers.stop(rescued);
+    start(servers, rescued);
+    servers.world.runFor(20 * SECOND);
+    assertInstanceOf(Reply.Failed.class, get(servers));
+    assertFalse(putIfAbsent(servers, "second"));
+
+    start(servers, witness);
+    servers.world.runFor(40 * SECOND);
+    servers.stop(witness);
+    servers.world.runFor(10 * SECOND);
+    assertEquals(List.of("first"), values(get(servers)));
+  }
+
+  private static Reply get(MigratingCluster servers) {
+    return servers.call(new Call.Get("t", Key.of("k"), ReadTerms.within(5 * SECOND)));
+  }
+
+  private static List<String> values(Reply reply) {
+    Item item = requireNonNull(assertInstanceOf(Reply.Read.class, reply).item());
+    return item.siblings().stream().map(each -> each.value().asText()).toList();
   }
 
   private static boolean put(MigratingCluster servers, String table, String text) {

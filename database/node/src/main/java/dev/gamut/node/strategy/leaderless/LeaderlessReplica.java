@@ -83,6 +83,7 @@ public final class LeaderlessReplica extends ProtocolEventProcessor<LeaderlessEv
   private final CatchUpFlowControl pages;
   private final WriteBatcher batcher;
   private final CutoverGate gate;
+  private final SuspectReplicaGate suspect;
   private final LeaderlessRequestGate preparation;
   private final MigrationParticipant copying;
   private final ReplicaTimers<LeaderlessTimer> timers;
@@ -134,6 +135,7 @@ public final class LeaderlessReplica extends ProtocolEventProcessor<LeaderlessEv
     this.batcher = new WriteBatcher(host, core);
     log.listen(changes::applied);
     this.gate = new CutoverGate(host, descriptor, machine, this::dispatch);
+    this.suspect = new SuspectReplicaGate(state.isSuspect(), core.antiEntropy(), this::isServing);
     var migration =
         new MigrationParticipant.Shared(
             machine, core, log, paxos, this::onFrontierAdvanced, this::converge);
@@ -166,6 +168,10 @@ public final class LeaderlessReplica extends ProtocolEventProcessor<LeaderlessEv
 
   private boolean writesMarkers() {
     return host.clusterVersion().isAtLeast(ClusterVersion.V0_6) || machine.hasStoredMarkers();
+  }
+
+  private boolean isServing() {
+    return descriptor.replicas().contains(host.self()) && !gate.isBeingFilled();
   }
 
   private boolean mayWrite() {
@@ -248,7 +254,8 @@ public final class LeaderlessReplica extends ProtocolEventProcessor<LeaderlessEv
       call.refuseForNow(Result.Reason.RECOVERING, "the replica has stopped");
       return;
     }
-    if (calls.isOpen() && (interceptForMigration(call) || preparation.defers(call))) {
+    if (calls.isOpen()
+        && (suspect.rejects(call) || interceptForMigration(call) || preparation.defers(call))) {
       return;
     }
     if (calls.isOpen() && calls.terms().needsPaxos(call) && !machine.rules().replica()) {
@@ -358,7 +365,7 @@ public final class LeaderlessReplica extends ProtocolEventProcessor<LeaderlessEv
     if (!calls.isOpen()
         || (gate.isBeingFilled() && (channel != MOVING || machine.rules().replica()))
         || !JournalRecordFragments.permitsMessage(host, message.remaining())
-        || (channel == PAXOS && calls.sync.isOutdated(from))) {
+        || (channel == PAXOS && (calls.sync.isOutdated(from) || suspect.isClosed()))) {
       return;
     }
     switch (channel) {
@@ -391,6 +398,7 @@ public final class LeaderlessReplica extends ProtocolEventProcessor<LeaderlessEv
     if (isCurrent
         && (!message.isLogged() || host.hasDiskSpace())
         && !calls.sync.isOutdatedRead(from, message)
+        && !suspect.drops(message)
         && !preparation.receive(from, message, () -> accept(from, epoch, message))
         && !calls.rounds().receive(from, message)) {
       step(new LeaderlessEvent.Received(from, message));
@@ -500,7 +508,12 @@ public final class LeaderlessReplica extends ProtocolEventProcessor<LeaderlessEv
 
   @Override
   public boolean isRecovering() {
-    return descriptor().isRebuilding(host.self());
+    return descriptor().isRebuilding(host.self()) || suspect.isClosed();
+  }
+
+  @Override
+  public boolean hasUnrecordedLoss() {
+    return suspect.isClosed();
   }
 
   /// Returns the replica's status. Its log positions are the number of writes that it has seen,

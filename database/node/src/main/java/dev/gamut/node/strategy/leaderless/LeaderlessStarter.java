@@ -236,7 +236,8 @@ public final class LeaderlessStarter {
                 machine,
                 new LeaderlessLog.Start(applied, unapplied, firstIndex),
                 List.copyOf(recentWrites),
-                incarnation));
+                incarnation,
+                group != null && group.suspect()));
     done.accept(replica);
     replica.start();
   }

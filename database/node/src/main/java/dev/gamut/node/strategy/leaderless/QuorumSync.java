@@ -164,10 +164,7 @@ final class QuorumSync {
   /// write quorum was lowered. That node may query too few replicas to see every acknowledged
   /// write.
   boolean isOutdatedRead(NodeId from, LeaderlessMessage message) {
-    return isOutdated(from)
-        && (message instanceof LeaderlessMessage.DigestRequest
-            || message instanceof LeaderlessMessage.ItemRequest
-            || message instanceof LeaderlessMessage.RetryLookupRequest);
+    return isOutdated(from) && message.isQuorumRead();
   }
 
   void receive(NodeId from, ByteReader in) throws MalformedException {

@@ -10,6 +10,7 @@ import java.util.List;
 /// The recovered state with which a leaderless replica starts.
 ///
 /// @param recentWrites the latest writes that the previous process coordinated
+/// @param isSuspect whether the journal may have lost the replica's latest records
 record RecoveredLeaderlessState(
     Leaderless core,
     LeaderlessConfig config,
@@ -17,4 +18,5 @@ record RecoveredLeaderlessState(
     LeaderlessStateMachine machine,
     LeaderlessLog.Start log,
     List<LeaderlessInitialState.Left> recentWrites,
-    Incarnation incarnation) {}
+    Incarnation incarnation,
+    boolean isSuspect) {}

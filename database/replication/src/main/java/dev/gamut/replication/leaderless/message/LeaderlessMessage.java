@@ -26,6 +26,13 @@ public sealed interface LeaderlessMessage {
     return this instanceof WriteRequest || this instanceof Repair || isTransferPage();
   }
 
+  /// Returns whether this message asks for a replica's part of a quorum read or a retry lookup.
+  default boolean isQuorumRead() {
+    return this instanceof DigestRequest
+        || this instanceof ItemRequest
+        || this instanceof RetryLookupRequest;
+  }
+
   /// Returns whether the message carries items that the receiver requested in order to catch up.
   default boolean isTransferPage() {
     return this instanceof Fetched || this instanceof FullSyncResponse;
