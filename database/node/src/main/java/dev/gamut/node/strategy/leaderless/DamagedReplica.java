@@ -46,7 +46,8 @@ public final class DamagedReplica extends UnresponsiveReplicaStub {
   public void handle(NodeCall call) {
     call.refuse(
         Result.Reason.RECOVERING,
-        descriptor().id() + " is damaged on this node; the other replicas serve its requests");
+        descriptor().id()
+            + " is damaged on this node; if that lasts, check its log for replica-not-rebuilt");
   }
 
   @Override

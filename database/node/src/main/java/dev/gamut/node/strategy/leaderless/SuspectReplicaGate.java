@@ -45,7 +45,8 @@ final class SuspectReplicaGate {
     call.refuseForNow(
         Result.Reason.RECOVERING,
         "this node's journal was damaged, and its replica must first catch up with all others in"
-            + " its site; start their nodes, or remove those that are lost");
+            + " its site; start their nodes, and check their logs for replica-not-rebuilt; if a"
+            + " node is lost, follow the runbook");
     return true;
   }
 
