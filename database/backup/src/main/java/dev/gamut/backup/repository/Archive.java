@@ -215,8 +215,21 @@ public record Archive(BackupManifestStore backups, ClusterLineage lineage, List<
     return point != null && complete != null && hasBase(point, complete) ? point.id() : null;
   }
 
+  /// Returns the names that a table has in the points after a time, the latest first.
+  List<String> namesAfter(long millis, TableBackup table) throws IOException {
+    List<String> names = new ArrayList<>();
+    for (RestorePoint point = lastIntactBefore(Long.MAX_VALUE);
+        point != null && point.millis() > millis;
+        point = previousSpan(point)) {
+      point.manifest().tables().stream()
+          .filter(each -> each.tracking().table() == table.tracking().table())
+          .forEach(each -> names.add(each.name()));
+    }
+    return names;
+  }
+
   /// Returns the complete table in a backup that has the id of the given one, or null.
-  private static @Nullable TableBackup in(Manifest backup, TableBackup table) {
+  static @Nullable TableBackup in(Manifest backup, TableBackup table) {
     return backup.tables().stream()
         .filter(each -> each.tracking().table() == table.tracking().table() && each.isComplete())
         .findFirst()

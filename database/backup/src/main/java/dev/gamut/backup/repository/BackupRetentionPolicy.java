@@ -34,6 +34,7 @@ public final class BackupRetentionPolicy {
   private final BackupChunkReader chunks;
   private final Map<String, Long> sizes;
   private final Policy policy;
+  private final List<Archive> archives;
   private final Map<String, Long> archiveEnds;
   private final Map<String, Boolean> verified = new HashMap<>();
 
@@ -73,8 +74,10 @@ public final class BackupRetentionPolicy {
   BackupRetentionPolicy(
       BackupChunkReader chunks,
       Map<String, Long> sizes,
+      List<Archive> archives,
       Map<String, Long> archiveEnds,
       Policy policy) {
+    this.archives = archives;
     this.archiveEnds = archiveEnds;
     this.chunks = chunks;
     this.sizes = sizes;
@@ -171,7 +174,7 @@ public final class BackupRetentionPolicy {
   }
 
   /// Returns why a newer manifest does not cover an older one; empty if it does.
-  private String obstacle(Saved backup, Manifest newer) {
+  private String obstacle(Saved backup, Manifest newer) throws IOException {
     Manifest older = backup.manifest();
     ClusterLineage writer = older.lineage();
     if (policy.forgottenClusters().stream().noneMatch(writer::isNamed)) {
@@ -215,6 +218,29 @@ public final class BackupRetentionPolicy {
     }
     if (older.isOfCluster() && !(newer.isOfCluster() && isCompleteUnlessForgotten(newer))) {
       return "are not complete backups of the cluster";
+    }
+    return renamedTableObstacle(older, newer);
+  }
+
+  /// Returns why later restore points still need the older of two base backups; empty if they do
+  /// not. A table that the newer one lacks under a forgotten name may have been renamed since.
+  private String renamedTableObstacle(Manifest older, Manifest newer) throws IOException {
+    if (older.link() == null || newer.link() == null || newer.isComplete()) {
+      return "";
+    }
+    for (Archive archive : archives) {
+      if (!archive.name().equals(older.lineage().archive())) {
+        continue;
+      }
+      for (TableBackup table : older.tables()) {
+        if (table.isComplete() && Archive.in(newer, table) == null) {
+          for (String name : archive.namesAfter(newer.timeMillis(), table)) {
+            if (!policy.forgottenTables().contains(name)) {
+              return "are not base backups of table " + name;
+            }
+          }
+        }
+      }
     }
     return "";
   }

@@ -119,7 +119,8 @@ public final class PruneRun {
       archiveEnds.put(archive.name(), RepositoryLayout.millis(archive.end()));
     }
     BackupRetentionPolicy.Decision decision =
-        new BackupRetentionPolicy(new BackupChunkReader(storage), sizes, archiveEnds, policy)
+        new BackupRetentionPolicy(
+                new BackupChunkReader(storage), sizes, archives, archiveEnds, policy)
             .decide(inventory.readable(), committed);
 
     Set<String> needed = new HashSet<>();

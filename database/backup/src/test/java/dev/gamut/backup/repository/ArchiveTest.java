@@ -64,6 +64,29 @@ final class ArchiveTest {
   }
 
   @Test
+  void pruneRetainsTheOnlyBaseOfATableWhoseFormerNamesAreForgotten() throws IOException {
+    TestArchive renamed = new TestArchive();
+    renamed.rename("first");
+    renamed.point(0);
+    renamed.write("a", "1");
+    String complete = renamed.base(5);
+    renamed.rename("second");
+    renamed.point(10);
+    var _ = renamed.base(15, List.of("n3 is down"));
+    renamed.point(20);
+    var policy = new BackupRetentionPolicy.Policy(1, Set.of("first", "second"), Set.of());
+    PruneRun dryRun = new PruneRun(renamed.backups, policy, _ -> {});
+    assertEquals(List.of(complete), dryRun.dryRun().decision().removed());
+
+    renamed.rename("t");
+    renamed.point(30);
+    PruneRun.Plan plan = renamed.repository.prune(renamed.backups.storage(), policy);
+    assertEquals("a=1", renamed.read(30));
+    assertEquals(
+        "newer backups are not base backups of table t", plan.decision().reasons().get(complete));
+  }
+
+  @Test
   void aTimeInAnOutageIsRejectedWithTheNearestRecoverableTimes() throws IOException {
     archive.write("d", "4");
     archive.point(100);

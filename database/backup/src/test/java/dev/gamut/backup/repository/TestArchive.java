@@ -36,7 +36,7 @@ public final class TestArchive {
   public final TestRepository repository;
   final BackupManifestStore backups;
   final ClusterLineage lineage;
-  private final TableSpec spec;
+  private TableSpec spec;
   final List<RestorePoint> points = new ArrayList<>();
   private final TreeMap<Bytes, String> items = new TreeMap<>();
   private final List<String> changes = new ArrayList<>();
@@ -86,6 +86,10 @@ public final class TestArchive {
     changes.add(TABLE + " " + encoded + (line == null ? "" : " " + line) + "\n");
   }
 
+  void rename(String name) {
+    spec = spec.named(name);
+  }
+
   /// Makes the next point record that the changes since the previous one are missing.
   void loseChanges() {
     changes.clear();
@@ -119,12 +123,17 @@ public final class TestArchive {
   ///
   /// @param dropped the names of empty tables that only this backup contains
   public String base(int seconds, String... dropped) throws IOException {
+    return base(seconds, List.of(), dropped);
+  }
+
+  /// @param reasons why the table is incomplete
+  String base(int seconds, List<String> reasons, String... dropped) throws IOException {
     try (BackupWriter writer =
         BackupWriter.open(
             backups.storage(), List.of(), ChunkWriter.Verify.checksum, repository.clock)) {
       ChunkWriter chunks = writer.chunks();
       Region region = chunks.store("0", List.copyOf(items.values()), chunks.earlierRegions("t"));
-      Manifest manifest = manifest(seconds, List.of(region), List.of(), List.of());
+      Manifest manifest = manifest(seconds, List.of(region), reasons, List.of());
       List<TableBackup> tables = new ArrayList<>(manifest.tables());
       for (String name : dropped) {
         tables.add(
