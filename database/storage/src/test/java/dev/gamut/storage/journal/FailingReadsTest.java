@@ -76,6 +76,21 @@ final class FailingReadsTest {
   }
 
   @Test
+  void anUnrepairedLossOutlastsItsSegment() throws IOException {
+    zeroLastBatch();
+    Journal rescued = open();
+    JournalAppender later = rescued.appender(loop, new Listener());
+    for (int index = 1; index <= 100; index++) {
+      later.entry(OTHER, index, Bytes.wrap(new byte[1000]));
+      later.start(OTHER, index + 1);
+      later.commit(() -> {});
+      world.settle(PROBE_NANOS);
+    }
+    assertTrue(rescued.stats().copiedBytes() > 0);
+    assertTrue(requireNonNull(recover().groups().get(GROUP)).suspect());
+  }
+
+  @Test
   void aRepairedLossIsIgnoredButTheSameLossAgainIsNot() throws IOException {
     zeroLastBatch();
     markRepaired(recover());

@@ -172,7 +172,7 @@ public final class JournalRecovery {
         new JournalScan(segments.list(), previousEnds, opened.journal(), replay, images);
     if (count > 0) {
       int counting = scan.run();
-      if (counting > 0 && mayHaveLostEnd(segments.list().get(counting - 1), scan, oldest)) {
+      if (counting > 0 && mayHaveLostEnd(segments.list().get(counting - 1), scan)) {
         replay.doubtfulEnd();
       }
       while (segments.count() > counting || (segments.count() > 0 && isUnused(segments.active()))) {
@@ -193,8 +193,8 @@ public final class JournalRecovery {
     return scan;
   }
 
-  private boolean mayHaveLostEnd(Segment last, JournalScan scan, int oldest) throws IOException {
-    boolean wasInDoubt = unreadable.wereZeroed(search.names(), oldest);
+  private boolean mayHaveLostEnd(Segment last, JournalScan scan) throws IOException {
+    boolean wasInDoubt = unreadable.wereZeroed();
     List<Segment> files = search.found().stream().map(Found::segment).toList();
     long reach = last.end + scan.tornBytes() + JournalFormat.BATCH_HEADER_SIZE;
     return unreadable.compareWithEnd(files, last, reach) || wasInDoubt;

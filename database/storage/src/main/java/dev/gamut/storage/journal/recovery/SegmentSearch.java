@@ -22,7 +22,6 @@ final class SegmentSearch {
   private final Disk disk;
   private final ImageBuffer images;
   private final List<Found> found = new ArrayList<>();
-  private List<String> names = List.of();
   private final TreeMap<Integer, Found> used = new TreeMap<>();
   private int latestTurn;
 
@@ -51,7 +50,7 @@ final class SegmentSearch {
   void find() throws IOException {
     // A process before this one may have died between a creation and its sync.
     disk.syncDirectory();
-    names = list();
+    List<String> names = list();
     if (SegmentFiles.renameFromOtherDigits(disk, names)) {
       names = list();
     }
@@ -68,11 +67,6 @@ final class SegmentSearch {
         latestTurn = Math.max(latestTurn, turn(found.getLast()));
       }
     }
-  }
-
-  /// Returns the names of all files in the directory, as of [#find].
-  List<String> names() {
-    return names;
   }
 
   private List<String> list() throws IOException {

@@ -16,11 +16,11 @@ import java.util.OptionalInt;
 ///
 /// A failed recovery therefore lists the sectors in the file `journal-unreadable`, as ranges of
 /// `slot i32 · from i32 · to i32`. If a later recovery finds zeros in one of them where the log
-/// ends, it renames the file to `journal-zeroed-SEGMENT`. Like a corrupt record, that counts as
-/// damage until the segment is recycled or [RepairedDamage] records the repair.
+/// ends, it renames the file to `journal-zeroed`. That counts as damage until [RepairedDamage]
+/// records the repair, even if the segment is recycled first.
 final class UnreadableSectors {
   private static final String LIST = "journal-unreadable";
-  private static final String ZEROED = "journal-zeroed-";
+  private static final String ZEROED = "journal-zeroed";
   private static final int SECTOR_BYTES = 512;
   private static final int PIECE_BYTES = 64 << 10;
   private static final int ENTRY_BYTES = 3 * Integer.BYTES;
@@ -132,7 +132,7 @@ final class UnreadableSectors {
       isZeroed |= isZeroed(listed, file, 0);
     }
     if (isZeroed) {
-      disk.rename(LIST, ZEROED + last.number);
+      disk.rename(LIST, ZEROED);
     } else {
       disk.delete(LIST);
     }
@@ -154,25 +154,14 @@ final class UnreadableSectors {
     return Arrays.equals(bytes, new byte[SECTOR_BYTES]);
   }
 
-  /// Returns whether an earlier recovery has found such zeros in a segment from `oldest` on, and
-  /// forgets those in older segments.
-  ///
-  /// @param names the files in the directory
-  boolean wereZeroed(List<String> names, int oldest) throws IOException {
-    boolean isRetained = false;
-    for (String name : names) {
-      if (name.matches(ZEROED + "\\d{1,9}")) {
-        if (Integer.parseInt(name.substring(ZEROED.length())) < oldest) {
-          disk.delete(name);
-        } else {
-          isRetained = true;
-        }
-      }
-    }
-    return isRetained;
+  /// Returns whether an earlier recovery has found such zeros.
+  boolean wereZeroed() throws IOException {
+    return disk.exists(ZEROED);
   }
 
   void forgetZeroed() throws IOException {
-    boolean _ = wereZeroed(disk.list(), Integer.MAX_VALUE);
+    if (wereZeroed()) {
+      disk.delete(ZEROED);
+    }
   }
 }

@@ -72,14 +72,15 @@ final class UnreadableSectorsTest {
   }
 
   @Test
-  void aLossIsReportedUntilItsSegmentIsRecycled() throws IOException {
+  void aLossIsReportedUntilItIsRepaired() throws IOException {
     disk.makeUnreadable(FIRST, 3);
     sectors.record();
     disk.zeroUnreadable();
     assertTrue(isEndLostAt(3));
 
-    assertTrue(sectors.wereZeroed(disk.list(), segment.number));
-    assertFalse(sectors.wereZeroed(disk.list(), segment.number + 1));
+    assertTrue(sectors.wereZeroed());
+    sectors.forgetZeroed();
+    assertFalse(sectors.wereZeroed());
     assertEquals(List.of(FIRST), disk.list());
   }
 
