@@ -520,6 +520,9 @@ final class LeaderlessCalls {
 
   private void rejectWithoutQuorum(NodeCall call, String reason, List<NodeId> responders) {
     String message = String.format(Locale.ROOT, reason, responders.size(), terms.replicaCount());
+    if (responders.stream().anyMatch(descriptor::isRebuilding)) {
+      message += "; a replica that is being rebuilt counts only if all others respond";
+    }
     call.refuseForNow(Result.Reason.QUORUM_NOT_REACHED, message);
   }
 
