@@ -277,7 +277,7 @@ public record NodeStatus(
     /// Whether the replicas of its partition elect a leader.
     public boolean hasLeader() {
       return switch (role) {
-        case "home", "fallback", "alone", "damaged" -> false;
+        case "home", "fallback", "alone", "damaged", "suspect" -> false;
         default -> true;
       };
     }

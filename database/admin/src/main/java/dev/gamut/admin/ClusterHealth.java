@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -108,6 +109,15 @@ public record ClusterHealth(
     ReplicaRequirement.Cause cause = shortage(facts, dataOption);
     if (cause != null) {
       return new ClusterHealth(State.UNAVAILABLE, cause.what(), cause.remedies(), lastOf(silent));
+    }
+    String impaired = ImpairedReplicas.shortage(facts);
+    if (impaired != null) {
+      String what =
+          Stream.concat(Stream.of(impaired), silent.stream().map(ClusterHealth::describe))
+              .collect(Collectors.joining("; "));
+      List<HealthRemedy> remedies =
+          silent.isEmpty() ? List.of() : HealthRemedy.of(silent, silent.size(), dataOption);
+      return new ClusterHealth(State.UNAVAILABLE, what, remedies, null);
     }
     if (!silent.isEmpty()) {
       String what = String.join(", ", silent.stream().map(ClusterHealth::describe).toList());

@@ -140,7 +140,7 @@ public record ReplicaRequirement(@Nullable String table, Access access, int quor
   }
 
   /// @param replicas that there are, which may be fewer or more than the table is to have
-  private int needed(Table known, PartitionId partition, int replicas) {
+  int needed(Table known, PartitionId partition, int replicas) {
     if (!known.spec().strategy().hasQuorums()) {
       return majority(replicas);
     }

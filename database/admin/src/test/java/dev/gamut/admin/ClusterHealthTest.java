@@ -1,6 +1,7 @@
 package dev.gamut.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.admin.ObservedCluster.NodeReach;
@@ -181,6 +182,69 @@ final class ClusterHealthTest {
     assertEquals(
         "degraded: n3 is lost, and other nodes have yet to rebuild 1 replica",
         health(without.with(1, table, without.counters()), up(1), up(2)));
+  }
+
+  /// Returns the health of three nodes with one table, whose replicas have the given roles. An
+  /// empty role stands for a stopped node.
+  private static String healthWithRoles(TableSpec spec, String... roles) {
+    List<NodeReach> nodes = new ArrayList<>();
+    List<Reply.MemberStatus> told = new ArrayList<>();
+    PartitionId partition = new PartitionId(1);
+    TableId tableId = new TableId(1);
+    for (String role : roles) {
+      int id = nodes.size() + 1;
+      NodeReach node = role.isEmpty() ? node(id, NodeReach.State.STOPPED, -1) : up(id);
+      var replica =
+          new NodeStatus.ReplicaStatus(
+              partition, tableId, role, 0, null, 0, 0, 0, 0, List.of(), 0, 0);
+      NodeStatus status =
+          node.answers()
+              ? new NodeStatus(node.id(), "serving", 1, 1, List.of(replica), Map.of())
+              : null;
+      nodes.add(node);
+      told.add(new Reply.MemberStatus(new Member(node.id(), node.address(), ""), status, ""));
+    }
+    var descriptor =
+        new PartitionDescriptor(
+            partition,
+            tableId,
+            1,
+            1,
+            Bytes.EMPTY,
+            null,
+            nodes.stream().map(NodeReach::id).toList(),
+            new PartitionDescriptor.Peers(List.of(), List.of(1L, 2L, 3L)));
+    Table table = new Table(tableId, spec.withPartitions(1).withReplicas(3), List.of(descriptor));
+    Catalog empty =
+        Catalog.first(new UUID(1, 1), told.stream().map(Reply.MemberStatus::member).toList());
+    Catalog catalog = empty.with(1, table, empty.counters());
+    return ClusterHealth.of(new ObservedCluster(catalog, nodes, told), "").toText(NOW);
+  }
+
+  @Test
+  void aReplicaThatHasLostDataDoesNotCountTowardAQuorum() {
+    String shortage = "unavailable: partition p1 of t has 1 usable replica and needs 2: ";
+    for (String role : List.of("suspect", "damaged", "rebuilding")) {
+      assertEquals(
+          shortage + "the replica on n1 is " + role + "; n3 is stopped",
+          healthWithRoles(TableSpec.leaderless("t"), role, "home", ""));
+    }
+    assertEquals(
+        shortage + "the replica on n1 is suspect, the replica on n2 is damaged",
+        healthWithRoles(TableSpec.leaderless("t"), "suspect", "damaged", "home"));
+    assertEquals(
+        shortage + "the replica on n1 is recovering; n3 is stopped",
+        healthWithRoles(TableSpec.consensus("t"), "recovering", "pre_candidate", ""));
+  }
+
+  @Test
+  void aPartitionWithAQuorumOfUsableReplicasIsAvailable() {
+    assertEquals(
+        "degraded: 1 of 1 partitions of t with a lost replica",
+        healthWithRoles(TableSpec.leaderless("t"), "damaged", "home", "home"));
+    String rebuilding =
+        healthWithRoles(TableSpec.leaderless("t"), "rebuilding", "rebuilding", "home");
+    assertFalse(rebuilding.startsWith("unavailable"), rebuilding);
   }
 
   @Test

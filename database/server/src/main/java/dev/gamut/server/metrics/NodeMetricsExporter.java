@@ -36,7 +36,15 @@ final class NodeMetricsExporter {
 
   /// The roles in leaderless and multi-leader tables, whose partitions never have a leader.
   private static final List<String> LEADERLESS_ROLES =
-      List.of("home", "fallback", "rebuilding", "joining", "leaving", "retiring", "withdrawing");
+      List.of(
+          "home",
+          "fallback",
+          "rebuilding",
+          "suspect",
+          "joining",
+          "leaving",
+          "retiring",
+          "withdrawing");
 
   private NodeMetricsExporter() {}
 

@@ -18,6 +18,7 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Member;
 import dev.gamut.model.Quorums;
+import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
@@ -147,6 +148,7 @@ final class RescueCopyTest {
     start(servers, absent);
     servers.world.runFor(20 * SECOND);
     assertInstanceOf(Reply.Failed.class, get(servers));
+    assertEquals("suspect", role(servers, rescued));
 
     servers.stop(rescued);
     start(servers, rescued);
@@ -159,6 +161,19 @@ final class RescueCopyTest {
     servers.stop(witness);
     servers.world.runFor(10 * SECOND);
     assertEquals(List.of("first"), values(get(servers)));
+    assertEquals("home", role(servers, rescued));
+  }
+
+  private static String role(MigratingCluster servers, NodeId node) {
+    TableId table = servers.table("t").id();
+    Reply reply = servers.call(new Call.GetStatus(SECOND));
+    return assertInstanceOf(Reply.Statuses.class, reply).members().stream()
+        .filter(each -> each.member().id().equals(node))
+        .flatMap(each -> requireNonNull(each.status()).replicas().stream())
+        .filter(replica -> replica.table().equals(table))
+        .findFirst()
+        .orElseThrow()
+        .role();
   }
 
   private static Reply get(MigratingCluster servers) {

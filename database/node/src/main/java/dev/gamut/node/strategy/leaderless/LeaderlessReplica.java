@@ -524,7 +524,7 @@ public final class LeaderlessReplica extends ProtocolEventProcessor<LeaderlessEv
     return new NodeStatus.ReplicaStatus(
         descriptor.id(),
         descriptor.table(),
-        LeaderlessRoles.label(descriptor, host.self()),
+        suspect.isClosed() ? "suspect" : LeaderlessRoles.label(descriptor, host.self()),
         0,
         null,
         seen,
