@@ -231,6 +231,20 @@ final class ScanDuringMoveTest {
   }
 
   @Test
+  void aReplicaThatStaysServesACompleteScanOnItsOwn() {
+    PartitionDescriptor before = create(2, 1, 2);
+    put("k");
+    startMove(before, true);
+    cluster.world.runFor(3 * SECOND);
+    List<NodeId> unreachable = new ArrayList<>(partition().participants());
+    unreachable.remove(before.replicas().getLast());
+
+    Call export = scan(ReadTerms.allAcknowledged(TIMEOUT_NANOS));
+    SimulatedApplicationClient reader = isolatedReader(unreachable);
+    assertEquals(1, ThreeSites.expect(Reply.Page.class, reader, export).rows().size());
+  }
+
+  @Test
   void aJoiningNodeCannotConfirmThatARebuildContinues() {
     NodeId rebuilt = rebuildDuringMove(2);
     Call backup = mergedScan();

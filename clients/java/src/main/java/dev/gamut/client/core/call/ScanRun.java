@@ -6,6 +6,7 @@ import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
@@ -269,8 +270,15 @@ final class ScanRun {
       page.start(reply -> dispatcher.steps().run(done, () -> answered(step, reply)));
       return;
     }
+    // The receipt names the replica, which decides whether the epoch must be confirmed.
+    ReadTerms sent =
+        terms.intent() == RequestIntent.ALL_ACKNOWLEDGED
+                && plan.table().table().spec().strategy().hasQuorums()
+            ? new ReadTerms(
+                terms.level(), true, terms.quorum(), terms.timeoutNanos(), terms.session())
+            : terms;
     PendingOperation.Spec spec =
-        new PendingOperation.Spec(scan, terms, deadlineNanos, where).statedAs(stated);
+        new PendingOperation.Spec(scan, sent, deadlineNanos, where).statedAs(stated);
     PendingOperation pending =
         dispatcher.prepare(
             spec, reply -> dispatcher.steps().run(done, () -> checkEpoch(step, reply)));
@@ -279,7 +287,7 @@ final class ScanRun {
   }
 
   /// Processes one replica's response to a scan. If the scan must see every acknowledged write and
-  /// a replica is being moved, it first confirms that the partition's epoch is still current. A
+  /// that replica is being moved, it first confirms that the partition's epoch is still current. A
   /// single replica has all writes of a table that writes to all replicas, but only while it
   /// belongs to the replica set.
   private void checkEpoch(Step step, Reply reply) {
@@ -291,7 +299,10 @@ final class ScanRun {
         readsAll && partition != null && partition.isLeaderless()
             ? new EpochCheck(dispatcher, partition)
             : null;
-    if (epoch == null || epoch.replaced() == null) {
+    NodeId server = step.inFlight == null ? null : step.inFlight.servedBy;
+    if (epoch == null
+        || epoch.replaced() == null
+        || (server != null && !server.equals(epoch.replaced()))) {
       answered(step, reply);
       return;
     }

@@ -88,6 +88,9 @@ public final class PendingOperation extends CatalogWaiter {
   /// The route of the partition that responded, for callers that need its key range.
   @Nullable public PartitionRoute answeredBy;
 
+  /// The node that served the request; null without a receipt.
+  @Nullable public NodeId servedBy;
+
   /// The caller's operation ID; null if this client assigns one.
   private final @Nullable OperationId name;
 

@@ -162,6 +162,7 @@ final class RetryHandler {
     dispatcher.timeouts().settled(attempt, dispatcher.now());
     SessionView session = pending.terms.session();
     Receipt receipt = answer.receipt();
+    pending.servedBy = receipt == null ? null : receipt.servedBy();
     if (session != null && receipt != null) {
       receipt = attempt.record(receipt, session);
       SessionPuts.record(attempt, answer.result(), session);
