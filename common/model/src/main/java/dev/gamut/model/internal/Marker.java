@@ -28,7 +28,7 @@ import java.math.BigDecimal;
 ///                   in a table with a change feed
 ///     redelivery    by a lagging replica to which a feed reader fails over
 ///     attempt       by a retry; a sloppy put; a put with an application's ID, unless write
-///                   quorums overlap; a write that replaces a value that some replica lacks; and
+///                   quorums overlap; a write that replaces a value that is not yet stable; and
 ///                   a coordinator that reaches no quorum or finds a duplicate
 ///     replaced      by a write that combines eight superseded attempts, or whose coordinator lags
 ///                   behind its context or session. A context lists the IDs of its values and

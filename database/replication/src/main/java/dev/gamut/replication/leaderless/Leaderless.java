@@ -253,7 +253,7 @@ public final class Leaderless {
         put.isRetry(),
         !put.name().isNone() && antiEntropy.leases().isGranted(),
         put.past(),
-        put.isRetry() ? antiEntropy.converged() : antiEntropy.common(),
+        put.isRetry() ? antiEntropy.converged() : antiEntropy.stable(),
         markers);
   }
 
@@ -266,7 +266,7 @@ public final class Leaderless {
     if (view.siblings().isEmpty() || !marksWrites(view)) {
       return List.of();
     }
-    return new Marking(false, Frontier.EMPTY, antiEntropy.common(), List.of())
+    return new Marking(false, Frontier.EMPTY, antiEntropy.stable(), List.of())
         .replacing(view, view.seen(), state.start().rules().counts());
   }
 

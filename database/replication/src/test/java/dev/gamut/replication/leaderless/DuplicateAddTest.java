@@ -43,6 +43,9 @@ final class DuplicateAddTest {
   private long millis = 1;
   private boolean isFirstIsolated = true;
 
+  /// Whether an isolated n1 still receives everything, and reports its frontier.
+  private boolean isFirstPartlyConnected;
+
   private void addTwiceAndRemove(boolean writesMarkers) {
     replicas.forEach(replica -> replica.writesMarkers = writesMarkers);
     replicas.forEach(replica -> replica.start(now()));
@@ -84,6 +87,29 @@ final class DuplicateAddTest {
   void duplicateIsDeletedAfterANetworkPartitionThatOutlastsPolling() {
     addTwiceAndRemove(true);
     runFor(70_000);
+    assertDeletedAfterHealing();
+  }
+
+  /// All replicas have the dot of n2 when it is removed, but only n1 has the other one.
+  @Test
+  void duplicateIsDeletedIfItArrivesAfterTheFrontierOfItsReplica() {
+    replicas.forEach(replica -> replica.writesMarkers = true);
+    replicas.forEach(replica -> replica.start(now()));
+    Value element = Value.text("x");
+    WriteName add = new WriteName(7, 1);
+    HomeReplica first = replicas.get(0);
+    HomeReplica second = replicas.get(1);
+    write(first, element, add, Context.NOTHING);
+    write(second, element, add, Context.NOTHING);
+    replicas.forEach(HomeReplica::truncateLog);
+    replicas.forEach(HomeReplica::crash);
+    replicas.forEach(replica -> replica.restart(now()));
+
+    isFirstPartlyConnected = true;
+    runFor(20_000);
+    assertEquals(List.of(new Dot(1, 1), new Dot(2, 1)), liveDots(first));
+    assertEquals(List.of(new Dot(2, 1)), liveDots(second));
+    write(second, Value.TOMBSTONE, new WriteName(7, 2), Context.of(second.filled(KEY)));
     assertDeletedAfterHealing();
   }
 
@@ -175,10 +201,19 @@ final class DuplicateAddTest {
 
   private void send(HomeReplica from, LeaderlessEffect effect) {
     if (effect instanceof LeaderlessEffect.Send(var to, var message)
-        && !(isFirstIsolated && List.of(from.id, to).contains(NODES.getFirst()))) {
+        && isDelivered(from.id, to, message)) {
       HomeReplica receiver = replicas.get(NODES.indexOf(to));
       messages.add(() -> receiver.step(new LeaderlessEvent.Received(from.id, message), now()));
     }
+  }
+
+  private boolean isDelivered(NodeId from, NodeId to, LeaderlessMessage message) {
+    return !isFirstIsolated
+        || !List.of(from, to).contains(NODES.getFirst())
+        || (isFirstPartlyConnected
+            && (to.equals(NODES.getFirst())
+                || message instanceof LeaderlessMessage.FrontierUpdate
+                || message instanceof LeaderlessMessage.Fetch));
   }
 
   private void write(HomeReplica coordinator, Value value, WriteName name, Context context) {

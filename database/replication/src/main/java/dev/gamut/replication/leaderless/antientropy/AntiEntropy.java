@@ -60,6 +60,7 @@ public final class AntiEntropy {
   private Frontier seen = Frontier.EMPTY;
   private Frontier unlisted = Frontier.EMPTY;
   private Frontier common = Frontier.EMPTY;
+  private final StableWrites stable = new StableWrites();
   private TombstoneHorizon horizon;
   private boolean moved;
 
@@ -130,6 +131,7 @@ public final class AntiEntropy {
     moved = true;
     meetPeers();
     horizon = newBarrier();
+    stable.reconfigure();
     catching.reconfigure();
     deleteGuard.reconfigure();
     start(seen);
@@ -185,6 +187,11 @@ public final class AntiEntropy {
   /// The writes that every replica has seen, as far as this one knows.
   public Frontier common() {
     return common;
+  }
+
+  /// Returns the part of [#common] of which this replica has every other attempt.
+  public Frontier stable() {
+    return stable.get();
   }
 
   /// Returns [#common], together with the writes that a peer or an earlier process has logged as
@@ -412,11 +419,11 @@ public final class AntiEntropy {
       state.add(new LeaderlessEffect.SeenByAll(all));
     }
     convergedWrites.update(common);
+    Frontier reported = everything();
+    stable.update(common, reported, seen);
     // A retiring handoff node states no clock floor, and takes writes again if its move is
     // canceled.
-    if (leaver == null
-        && !hasFutureMarker()
-        && horizon.pass(common, everything(), clock.latest())) {
+    if (leaver == null && !hasFutureMarker() && horizon.pass(common, reported, clock.latest())) {
       state.add(new LeaderlessEffect.TombstonesCollectable(horizon.passed()));
     }
   }

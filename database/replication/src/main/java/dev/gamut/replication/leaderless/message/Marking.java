@@ -21,7 +21,8 @@ import java.util.Set;
 /// @param isLeased whether another node may execute a retry without asking this one
 /// @param past the dots that the write replaces because its session has seen them, and the
 ///   [OperationIdDots] of some of those puts
-/// @param common the dots that every replica has
+/// @param common dots that every replica has. Unless the write is a retry, the coordinator also has
+///   all other attempts of their writes
 /// @param inherited markers for what the write's read found on other replicas, and for the write
 ///   itself if the lookup of a retry can miss it
 public record Marking(
@@ -96,7 +97,7 @@ public record Marking(
       if (!superseded.covers(value.dot())) {
         continue;
       }
-      boolean mayHaveCopy = !common.covers(value.dot()) && takesPrecautions(item);
+      boolean mayHaveCopy = (isRetry || !common.covers(value.dot())) && takesPrecautions(item);
       if (isCounter) {
         markers.add(CounterTotal.reset(value));
       } else if (!value.name().isNone() && (mayHaveCopy || !copies(value, item).isEmpty())) {
