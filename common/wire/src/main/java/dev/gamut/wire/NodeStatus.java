@@ -277,7 +277,8 @@ public record NodeStatus(
     /// Whether the replicas of its partition elect a leader.
     public boolean hasLeader() {
       return switch (role) {
-        case "home", "fallback", "alone", "damaged", "suspect" -> false;
+        case "home", "fallback", "alone", "damaged", "suspect", "rebuilding" -> false;
+        case "joining", "leaving", "retiring", "withdrawing" -> false;
         default -> true;
       };
     }

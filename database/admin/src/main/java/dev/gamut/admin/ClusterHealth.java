@@ -110,13 +110,15 @@ public record ClusterHealth(
     if (cause != null) {
       return new ClusterHealth(State.UNAVAILABLE, cause.what(), cause.remedies(), lastOf(silent));
     }
-    String impaired = ImpairedReplicas.shortage(facts);
+    ReplicaRequirement.Cause impaired = ImpairedReplicas.firstShortage(facts, dataOption);
     if (impaired != null) {
       String what =
-          Stream.concat(Stream.of(impaired), silent.stream().map(ClusterHealth::describe))
+          Stream.concat(Stream.of(impaired.what()), silent.stream().map(ClusterHealth::describe))
               .collect(Collectors.joining("; "));
       List<HealthRemedy> remedies =
-          silent.isEmpty() ? List.of() : HealthRemedy.of(silent, silent.size(), dataOption);
+          silent.isEmpty()
+              ? impaired.remedies()
+              : HealthRemedy.of(silent, silent.size(), dataOption);
       return new ClusterHealth(State.UNAVAILABLE, what, remedies, null);
     }
     if (!silent.isEmpty()) {
@@ -162,12 +164,11 @@ public record ClusterHealth(
     Catalog catalog = facts.catalog();
     List<ReplicaRequirement> demands = new ArrayList<>();
     if (catalog != null) {
-      catalog
-          .tables()
-          .keySet()
-          .forEach(
-              table ->
-                  demands.add(new ReplicaRequirement(table, ReplicaRequirement.Access.WRITE, 0)));
+      for (var access : List.of(ReplicaRequirement.Access.WRITE, ReplicaRequirement.Access.READ)) {
+        for (String table : catalog.tables().keySet()) {
+          demands.add(new ReplicaRequirement(table, access, 0));
+        }
+      }
     }
     demands.add(new ReplicaRequirement(null, ReplicaRequirement.Access.WRITE, 0));
     return ReplicaRequirement.firstUnmet(demands, facts, dataOption);

@@ -14,8 +14,10 @@ import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.BackupState;
 import dev.gamut.model.BackupStatus;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Quorums;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
@@ -185,7 +187,7 @@ final class ClusterHealthTest {
   }
 
   /// Returns the health of three nodes with one table, whose replicas have the given roles. An
-  /// empty role stands for a stopped node.
+  /// empty role stands for a stopped node, and `catalog` for one that is recovering the catalog.
   private static String healthWithRoles(TableSpec spec, String... roles) {
     List<NodeReach> nodes = new ArrayList<>();
     List<Reply.MemberStatus> told = new ArrayList<>();
@@ -194,9 +196,21 @@ final class ClusterHealthTest {
     for (String role : roles) {
       int id = nodes.size() + 1;
       NodeReach node = role.isEmpty() ? node(id, NodeReach.State.STOPPED, -1) : up(id);
+      boolean hasReplica = !role.equals("catalog");
       var replica =
           new NodeStatus.ReplicaStatus(
-              partition, tableId, role, 0, null, 0, 0, 0, 0, List.of(), 0, 0);
+              hasReplica ? partition : PartitionId.CATALOG,
+              tableId,
+              hasReplica ? role : "recovering",
+              0,
+              null,
+              0,
+              0,
+              0,
+              0,
+              List.of(),
+              0,
+              0);
       NodeStatus status =
           node.answers()
               ? new NodeStatus(node.id(), "serving", 1, 1, List.of(replica), Map.of())
@@ -235,6 +249,31 @@ final class ClusterHealthTest {
     assertEquals(
         shortage + "the replica on n1 is recovering; n3 is stopped",
         healthWithRoles(TableSpec.consensus("t"), "recovering", "pre_candidate", ""));
+  }
+
+  @Test
+  void aNodeThatRecoversTheCatalogDoesNotCountTowardAQuorum() {
+    assertEquals(
+        "unavailable: partition p1 of t has 1 usable replica and needs 2: the replica on n1 is"
+            + " recovering; n3 is stopped",
+        healthWithRoles(TableSpec.leaderless("t"), "catalog", "home", ""));
+  }
+
+  private static TableSpec withQuorums(int read, int write) {
+    return TableSpec.leaderless("t").with(new Quorums(read, write, false, ConflictPolicy.SIBLINGS));
+  }
+
+  @Test
+  void aTableNeedsBothItsReadAndItsWriteQuorum() {
+    assertEquals(
+        "unavailable: 2 of 3 nodes respond, and table t needs 3",
+        healthWithRoles(withQuorums(3, 1), "home", "home", ""));
+    assertEquals(
+        "unavailable: partition p1 of t has 2 usable replicas and needs 3: the replica on n1 is"
+            + " damaged",
+        healthWithRoles(withQuorums(1, 3), "damaged", "home", "home"));
+    String suspect = healthWithRoles(withQuorums(1, 3), "suspect", "home", "home");
+    assertFalse(suspect.startsWith("unavailable"), suspect);
   }
 
   @Test
