@@ -24,7 +24,15 @@ import picocli.CommandLine.Model.OptionSpec;
 ///    probably meant as a subcommand is rejected, and the error shows the unambiguous spelling.
 final class CommandResolver {
   private static final Set<String> WITH_VALUE =
-      Set.of("--credentials", "--data", "--output", "-o", "--server", "--site", "--timeout");
+      Set.of(
+          "--credentials",
+          "--data",
+          "--output",
+          "-o",
+          "--priority",
+          "--server",
+          "--site",
+          "--timeout");
   private static final Set<String> FLAGS = Set.of("--help", "-h");
   static final List<String> LOCK_VERBS = List.of("list", "release");
   static final List<String> RESTORE_VERBS = List.of("list", "abandon", "undo");

@@ -24,6 +24,7 @@ final class CommandResolverTest {
     assertOrder("status --output json", "--output json status");
     assertOrder("table list -o=json --data=x", "-o=json table --data=x list");
     assertOrder("get --help", "--help get");
+    assertOrder("get --priority batch t k", "--priority batch get t k");
   }
 
   @Test
