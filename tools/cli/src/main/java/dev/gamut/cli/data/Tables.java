@@ -33,7 +33,10 @@ public final class Tables {
       names.add(member.id().toString());
     }
     List<NodeId> atHost =
-        catalog.members().stream().filter(each -> isAt(each, name)).map(Member::id).toList();
+        catalog.members().stream()
+            .filter(each -> isAt(each.address(), name))
+            .map(Member::id)
+            .toList();
     if (atHost.size() == 1) {
       return atHost.getFirst();
     }
@@ -47,8 +50,8 @@ public final class Tables {
         "Available nodes: " + String.join(", ", names) + ".");
   }
 
-  private static boolean isAt(Member member, String name) {
-    String address = member.address();
+  /// Returns whether a name is the HOST or HOST:PORT of an address.
+  public static boolean isAt(String address, String name) {
     return address.equalsIgnoreCase(name)
         || address.replaceFirst(":[0-9]+$", "").equalsIgnoreCase(name);
   }

@@ -17,6 +17,7 @@ import dev.gamut.model.LossSafety;
 import dev.gamut.model.Member;
 import dev.gamut.wire.CatalogChange;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -100,10 +101,13 @@ public final class NodeCommand implements Runnable {
         return null;
       }
       String full = name.matches("[0-9]+") ? "n" + name : name;
-      return LocalCluster.open(connection.data().directory()).nodes().stream()
-          .filter(node -> node.name().equals(full))
-          .findFirst()
-          .orElse(null);
+      List<LocalNode> named =
+          LocalCluster.open(connection.data().directory()).nodes().stream()
+              .filter(
+                  node ->
+                      node.name().equals(full) || Tables.isAt(node.member().frameAddress(), name))
+              .toList();
+      return named.size() == 1 ? named.getFirst() : null;
     }
 
     /// Ends the node's part in the cluster, and its process where that is on this machine.

@@ -95,7 +95,8 @@ final class JoiningNodesTest {
 
       done("kill n3");
       Folders.delete(folder.resolve("n3"));
-      assertEquals("replaced n3 with n6\n", done("node replace n3"));
+      String address = three.nodes().getLast().member().frameAddress();
+      assertEquals("replaced n3 with n6\n", done("node replace " + address));
       for (Writer writer : writers) {
         writer.end();
         writer.requireAll();
