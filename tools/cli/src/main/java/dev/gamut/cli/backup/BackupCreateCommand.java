@@ -28,6 +28,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "create",
+    customSynopsis = "gamut backup create [OPTIONS] LOCATION [TABLE...]",
     description = {
       "Back up tables while the cluster is online.",
       "",

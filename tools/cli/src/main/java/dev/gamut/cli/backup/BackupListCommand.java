@@ -40,7 +40,7 @@ import picocli.CommandLine.Command;
       "Example:",
       "  gamut backup list /backups/gamut",
       "",
-      "Exit codes: 0 listed; 1 there are no backups; 2 unsupported location; 4 it cannot be read."
+      "Exit codes: 0 listed; 1 no repository exists; 2 unsupported location; 4 it cannot be read."
     })
 final class BackupListCommand extends RepositoryCommand {
   @Override

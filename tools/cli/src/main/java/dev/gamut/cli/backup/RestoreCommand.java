@@ -108,8 +108,8 @@ public final class RestoreCommand extends DataCommand {
       description =
           "The backup's ID or a prefix of it, or the ID of a restore point."
               + " Default: the backup of an"
-              + " interrupted restore of these tables, otherwise the newest backup or restore point"
-              + " that is complete for them.")
+              + " interrupted restore of these tables, otherwise the newest complete one."
+              + " With continuous archiving, --replace has none.")
   private @Nullable String id;
 
   @Mixin private TimeOption at = new TimeOption();
@@ -147,7 +147,7 @@ public final class RestoreCommand extends DataCommand {
 
   @Option(
       names = "--allow-incomplete",
-      description = "Restore a backup even if it lacks some of the requested data; exits with 4.")
+      description = "Restore a backup even if some requested data is missing; exits with 4.")
   private boolean allowsIncomplete;
 
   @Option(

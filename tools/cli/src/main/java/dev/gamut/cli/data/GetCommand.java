@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
       "Prints the value of each key on its own line. --output json adds the version, for"
           + " conditional writes, and the context. A key in a leaderless table can have several"
           + " concurrent values (siblings): all are printed, with the context that a put needs to"
-          + " replace them. Multiple keys are read concurrently, and as of one moment only with"
+          + " replace them. Multiple keys are read concurrently, and from one snapshot only with"
           + " --consistent. If"
           + " some keys cannot be read, the command prints the others and lists those that"
           + " failed.",
@@ -78,7 +78,7 @@ public final class GetCommand extends DataCommand.OfTable {
       names = {"--read-quorum", "-R"},
       paramLabel = "R",
       description =
-          "Leaderless tables: the number of replicas that must respond. Default: the table's read"
+          "Leaderless and multi-leader tables: how many replicas must respond. Default: the table's read"
               + " quorum.")
   private @Nullable Integer quorum;
 
@@ -91,7 +91,7 @@ public final class GetCommand extends DataCommand.OfTable {
   @Option(
       names = "--consistent",
       description =
-          "Read all keys (up to 500) as of one moment, waiting for concurrent transactions."
+          "Read all keys (up to 500) from one snapshot, waiting for concurrent transactions."
               + " Requires a table that supports transactions.")
   private boolean isConsistent;
 

@@ -16,10 +16,16 @@ final class KeyRangeOptions {
       description = "Include only keys with this prefix.")
   private @Nullable String prefix;
 
-  @Option(names = "--from", paramLabel = "KEY", description = "Lower bound on the key, inclusive.")
+  @Option(
+      names = "--from",
+      paramLabel = "KEY",
+      description = "Inclusive lower bound; range-partitioned tables only.")
   private @Nullable String from;
 
-  @Option(names = "--to", paramLabel = "KEY", description = "Upper bound on the key, exclusive.")
+  @Option(
+      names = "--to",
+      paramLabel = "KEY",
+      description = "Exclusive upper bound; range-partitioned tables only.")
   private @Nullable String to;
 
   @Option(

@@ -24,7 +24,7 @@ final class LedgerOptions {
       index = "1",
       arity = "0..1",
       paramLabel = "KEY",
-      description = "Show only this partition key, as text. Default: all keys.")
+      description = "Show only this item (see --sort). Default: all items.")
   @Nullable String key;
 
   @Option(names = "--sort", paramLabel = "KEY", description = "The sort key. Default: none.")

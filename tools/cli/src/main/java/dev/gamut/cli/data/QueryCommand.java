@@ -49,7 +49,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  gamut query cities by-country IS --limit 20",
-      "  gamut query cities by-people --from 100000 --to 1000000",
+      "  gamut query cities by-country --from IS --to IT",
       "  gamut query orders by-customer 17 --from 2026-12-01 --output json",
       "  gamut query orders by-customer 17 --descending --where '{\"status\":\"open\"}'",
       "  gamut query cities by-country IS --explain",
@@ -96,7 +96,7 @@ public final class QueryCommand extends DataCommand.OfTable {
               + " filter.")
   private @Nullable String resume;
 
-  @Option(names = "--count", description = "Print the number of documents instead of them.")
+  @Option(names = "--count", description = "Print only the number of documents.")
   private boolean count;
 
   @Mixin private SelectionOptions selected = new SelectionOptions();

@@ -15,7 +15,7 @@ final class ReadCommandOptions {
               + " eventual'. Default: the table's level, which is linearizable for consensus"
               + " tables and depends on the quorums for leaderless tables. Scans, counts, queries"
               + " and set listings of leaderless and multi-leader tables default to eventual, as"
-              + " do asynchronous global index queries; in a session, they default to session.")
+              + " do asynchronous global index queries.")
   private String level = "table";
 
   Level level() {

@@ -42,7 +42,7 @@ import picocli.CommandLine.Option;
       "  gamut scan orders --key ann --sort-from 2027 --descending --limit 20",
       "  gamut scan orders --where '{\"status\":\"open\"}' --select total",
       "",
-      "Exit codes: 0 success; 1 the table was not found or does not support this scan; 4 timed"
+      "Exit codes: 0 success; 1 table not found; 2 unsupported range or order; 4 timed"
           + " out, or partitions were skipped."
     })
 public final class ScanCommand extends DataCommand.OfTable {

@@ -36,7 +36,7 @@ final class WriteCommandOptions {
       names = {"--write-quorum", "-W"},
       paramLabel = "W",
       description =
-          "Leaderless tables: the number of replicas that must store the write durably before it"
+          "Leaderless and multi-leader tables: how many replicas must store the write durably before it"
               + " is acknowledged. Default: the table's write quorum.")
   private @Nullable Integer quorum;
 
@@ -86,8 +86,8 @@ final class WriteCommandOptions {
         paramLabel = "TOKEN",
         preprocessor = TokenArgument.class,
         description =
-            "Replace only the values returned by the read that produced this context. In a"
-                + " leaderless table, values written since remain as siblings; in other tables,"
+            "Replace only the values returned by the read that produced this context."
+                + " Leaderless and multi-leader tables treat later values as concurrent; elsewhere,"
                 + " they make the write fail.")
     private @Nullable String context;
 
@@ -96,7 +96,7 @@ final class WriteCommandOptions {
         paramLabel = "LOCK:TOKEN",
         description =
             "The name and fencing token of a lock that you hold, such as backup:17. The write is"
-                + " rejected where a later holder has already written.")
+                + " rejected wherever a later holder has written.")
     private @Nullable String holder;
 
     Condition condition(TypedValues.As as) throws IOException {

@@ -72,7 +72,7 @@ public final class FlagCommand implements Runnable {
     @Parameters(
         index = "0",
         paramLabel = "FLAG",
-        description = "The flag name: a-z, 0-9, -, _ and dots.")
+        description = "A lowercase letter, then a-z, 0-9, -, _ or dots.")
     private String name = "";
 
     @Parameters(

@@ -79,12 +79,12 @@ public final class IndexCommand implements Runnable {
         "Examples:",
         "  gamut index create cities by-country --field country",
         "  gamut index create orders by-customer --field customer.id --field date",
-        "  gamut index create orders by-customer --field customer.id --scope global",
+        "  gamut index create orders by-status --field status --scope global",
         "  gamut index create users by-email --field email --unique",
         "",
         "Exit codes: 0 created; 1 the table was not found, the index already exists, or documents"
-            + " conflict; 2 invalid settings; 3 the outcome is unknown, or the build is still in"
-            + " progress; 4 not applied."
+            + " conflict; 2 invalid settings; 3 the outcome is unknown, or the build has"
+            + " stalled; 4 not applied."
       })
   static final class CreateCommand extends DataCommand.OfTable {
     private static final int WAIT_SECONDS = 600;
@@ -92,7 +92,7 @@ public final class IndexCommand implements Runnable {
     @Parameters(
         index = "1",
         paramLabel = "INDEX",
-        description = "The index name: a-z, 0-9, - and _.")
+        description = "A lowercase letter, then a-z, 0-9, - or _.")
     private String index = "";
 
     @Option(

@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
       "",
       "Shuts down every node gracefully, and kills any node that does not exit within 60 s, or"
           + " 10 s with --wipe."
-          + " The data is kept, and `gamut local up` starts the cluster again."
+          + " Without --wipe, `gamut local up` restarts the cluster with its data."
     },
     footer = {
       "",

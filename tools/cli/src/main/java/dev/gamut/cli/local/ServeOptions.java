@@ -154,7 +154,7 @@ final class ServeOptions {
       names = "--shutdown-delay",
       paramLabel = "DURATION",
       description =
-          "How long to keep serving after SIGTERM has failed the readiness check, such as"
+          "How long to keep serving after SIGTERM, while the readiness check fails, such as"
               + " 5s. Default: 0.")
   private @Nullable String shutdownDelay;
 

@@ -88,7 +88,7 @@ import picocli.CommandLine.Spec;
       "  gamut status --output json",
       "  gamut status --server db1:7400  # a cluster on other hosts",
       "",
-      "Exit codes: 0 success; 1 the directory contains no cluster; 4 no node is serving."
+      "Exit codes: 0 success; 1 cluster or table not found; 4 no node is serving."
     })
 public final class StatusCommand implements Callable<Integer> {
   private static final long WATCH_MILLIS = 1000;

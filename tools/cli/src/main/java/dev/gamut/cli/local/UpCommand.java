@@ -54,7 +54,7 @@ import picocli.CommandLine.Option;
       "  gamut local up --sites eu,us --site-latency eu-us=80ms  # six nodes, three in each site",
       "",
       "Exit codes: 0 all nodes are serving; 1 the directory is not a cluster directory, or"
-          + " its cluster has more nodes or --loops is not a multiple of its loops; 2 an option"
+          + " --nodes, --port, --loops or --sites conflicts with its cluster; 2 an option"
           + " is out of range; 4 a port is in use, the directory is not writable, or a node did"
           + " not start."
     })

@@ -38,7 +38,10 @@ import picocli.CommandLine.Parameters;
           + " invalid, or the table is being altered; 3 the outcome is unknown; 4 not applied."
     })
 public final class RenameCommand extends DataCommand.OfTable {
-  @Parameters(index = "1", paramLabel = "NAME", description = "The new name: a-z, 0-9, - and _.")
+  @Parameters(
+      index = "1",
+      paramLabel = "NAME",
+      description = "A lowercase letter, then a-z, 0-9, - or _.")
   private String newName = "";
 
   @Option(

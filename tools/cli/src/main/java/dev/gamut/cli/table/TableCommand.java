@@ -113,7 +113,7 @@ public final class TableCommand implements Runnable {
             + " unknown; 4 not applied."
       })
   public static final class CreateCommand extends DataCommand {
-    @Parameters(paramLabel = "TABLE", description = "The table name: a-z, 0-9, - and _.")
+    @Parameters(paramLabel = "TABLE", description = "A lowercase letter, then a-z, 0-9, - or _.")
     private String name = "";
 
     private CommandSpec command = CommandSpec.create();
