@@ -17,8 +17,8 @@ public final class TimeOption {
       names = "--at",
       paramLabel = "TIME",
       description =
-          "Use the last restore point within 30 seconds before TIME: '2026-12-26 14:02' in the local"
-              + " time zone, '2026-12-26 14:02:30 UTC', or '10 minutes ago'.")
+          "Use the last restore point within 30 seconds before TIME: '2026-12-26 14:02' in the"
+              + " local time zone, '2026-12-26 14:02:30 UTC', or '10 minutes ago'.")
   private @Nullable String text;
 
   private final ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());

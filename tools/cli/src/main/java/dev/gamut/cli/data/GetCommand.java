@@ -78,8 +78,8 @@ public final class GetCommand extends DataCommand.OfTable {
       names = {"--read-quorum", "-R"},
       paramLabel = "R",
       description =
-          "Leaderless and multi-leader tables: how many replicas must respond. Default: the table's read"
-              + " quorum.")
+          "Leaderless and multi-leader tables: how many replicas must respond. Default: the"
+              + " table's read quorum.")
   private @Nullable Integer quorum;
 
   @Option(

@@ -36,8 +36,8 @@ final class WriteCommandOptions {
       names = {"--write-quorum", "-W"},
       paramLabel = "W",
       description =
-          "Leaderless and multi-leader tables: how many replicas must store the write durably before it"
-              + " is acknowledged. Default: the table's write quorum.")
+          "Leaderless and multi-leader tables: how many replicas must store the write durably"
+              + " before it is acknowledged. Default: the table's write quorum.")
   private @Nullable Integer quorum;
 
   @Mixin private SessionOptions session = new SessionOptions();

@@ -146,8 +146,9 @@ abstract class ReplicaCommand extends DataCommand.OfTable {
         "  gamut table move carts --from n2 --to n5 --partition p3 --lost",
         "  gamut table move carts --from n1 --to n4 --cancel",
         "",
-        "Exit codes: 0 all replicas were moved; 1 currently impossible; 2 invalid move or usage; 3 the"
-            + " move is still in progress, or it is unknown whether it started; 4 timed out."
+        "Exit codes: 0 all replicas were moved; 1 currently impossible; 2 invalid move or"
+            + " usage; 3 the move is still in progress, or it is unknown whether it started; 4"
+            + " timed out."
       })
   static final class MoveCommand extends ReplicaCommand {
     @Option(
