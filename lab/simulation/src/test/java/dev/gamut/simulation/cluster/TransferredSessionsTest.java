@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.PageRequest;
@@ -100,6 +101,24 @@ final class TransferredSessionsTest {
     assertInstanceOf(Reply.Read.class, get(Level.session().orElse(Level.eventual())));
     cluster.heal(cut);
     assertNotNull(assertInstanceOf(Reply.Read.class, get(Level.session())).item());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"consensus", "leaderless", "local"})
+  void theFormerTableDoesNotServeItIfItsTokenOmitsTheName(String strategy) {
+    create("t", strategy);
+    var _ = isolate();
+    Reply _ =
+        cluster.client.await(new AdminCall(new CatalogChange.DropTable("t"), true, 15 * SECOND));
+    create("t", "consensus");
+    put(cluster.client, "t", KEY);
+    for (int i = 0; i < 8; i++) {
+      create("later" + i, "consensus");
+      put(cluster.client, "later" + i, KEY);
+    }
+    assertEquals(0, session.tables().generationOf("t"));
+    assertInstanceOf(Reply.Failed.class, get(Level.session()));
+    assertInstanceOf(Reply.Failed.class, scan());
   }
 
   @Test

@@ -38,7 +38,7 @@ final class SessionTableCheck {
       if (view.isOutdatedFor(session, name)) {
         return Reply.Failed.of(
             Failure.Reason.UNAVAILABLE,
-            "not sent: the session has used a newer table named "
+            "not sent: the session may have used a newer table named "
                 + name
                 + " than the reachable nodes know; retry later, or use another node");
       }

@@ -233,11 +233,12 @@ public final class CatalogView {
     return mayBeOutdatedFor(session, isMigrating ? null : table);
   }
 
-  /// Returns whether a session has used a table that takes over a name only in a later catalog.
+  /// Returns whether a session has used a table that takes over a name only in a later catalog. A
+  /// later table that the session token omits can have any name.
   public boolean isOutdatedFor(SessionView session, String name) {
     long used = session.tables().generationOf(name);
     Table successor = successors.get(name);
-    return used >= catalog.counters().table()
+    return Math.max(used, session.tables().unlisted()) >= catalog.counters().table()
         || (successor != null && used == successor.id().value());
   }
 
