@@ -276,10 +276,15 @@ public record NodeStatus(
 
     /// Whether the replicas of its partition elect a leader.
     public boolean hasLeader() {
+      return !isLeaderless() && !role.equals("alone") && !role.equals("damaged");
+    }
+
+    /// Returns whether its role is one of a leaderless or multi-leader table.
+    public boolean isLeaderless() {
       return switch (role) {
-        case "home", "fallback", "alone", "damaged", "suspect", "rebuilding" -> false;
-        case "joining", "leaving", "retiring", "withdrawing" -> false;
-        default -> true;
+        case "home", "fallback", "suspect", "rebuilding" -> true;
+        case "joining", "leaving", "retiring", "withdrawing" -> true;
+        default -> false;
       };
     }
 

@@ -34,18 +34,6 @@ import org.jspecify.annotations.Nullable;
 final class NodeMetricsExporter {
   private static final double MILLIS_A_SECOND = 1e3;
 
-  /// The roles in leaderless and multi-leader tables, whose partitions never have a leader.
-  private static final List<String> LEADERLESS_ROLES =
-      List.of(
-          "home",
-          "fallback",
-          "rebuilding",
-          "suspect",
-          "joining",
-          "leaving",
-          "retiring",
-          "withdrawing");
-
   private NodeMetricsExporter() {}
 
   static void add(NodeMetrics node, MetricFamilies to) {
@@ -172,7 +160,7 @@ final class NodeMetricsExporter {
   }
 
   private static boolean isLed(ReplicaStatus replica) {
-    return !LEADERLESS_ROLES.contains(replica.role());
+    return !replica.isLeaderless();
   }
 
   private static Map<TableId, String> names(NodeMetrics node) {
