@@ -162,6 +162,18 @@ public record ClusterHealth(
   private static ReplicaRequirement.@Nullable Cause shortage(
       ObservedCluster facts, String dataOption) {
     Catalog catalog = facts.catalog();
+    int responding = facts.answering().size();
+    int missing = facts.nodes().size() / 2 + 1 - responding;
+    if (catalog == null && responding > 0 && missing > 0) {
+      return new ReplicaRequirement.Cause(
+          Text.format(
+              "%d of %d nodes %s, and no node has returned the list of tables",
+              responding, facts.nodes().size(), responding == 1 ? "responds" : "respond"),
+          HealthRemedy.of(
+              facts.nodes().stream().filter(node -> !node.answers()).toList(),
+              missing,
+              dataOption));
+    }
     List<ReplicaRequirement> demands = new ArrayList<>();
     if (catalog != null) {
       for (var access : List.of(ReplicaRequirement.Access.WRITE, ReplicaRequirement.Access.READ)) {
@@ -337,6 +349,10 @@ public record ClusterHealth(
     List<PartitionView> partitions = PartitionView.of(table, known);
     long leaderless = partitions.stream().filter(PartitionView::lacksLeader).count();
     long damaged = partitions.stream().filter(PartitionView::isDamaged).count();
+    long suspect =
+        partitions.stream()
+            .filter(view -> view.replicas().values().stream().anyMatch(PartitionView::isSuspect))
+            .count();
     if (leaderless > 0) {
       troubles.add(
           Text.format(
@@ -348,6 +364,12 @@ public record ClusterHealth(
           Text.format(
               "%d of %d partitions of %s with a lost replica",
               damaged, partitions.size(), table.name()));
+    }
+    if (suspect > 0) {
+      troubles.add(
+          Text.format(
+              "%d of %d partitions of %s with a replica that is catching up after journal damage",
+              suspect, partitions.size(), table.name()));
     }
   }
 

@@ -19,7 +19,7 @@ final class ImpairedReplicas {
   private static final String DAMAGED = "damaged";
   private static final String REBUILDING = "rebuilding";
   private static final String RECOVERING = "recovering";
-  private static final String SUSPECT = "suspect";
+  static final String SUSPECT = "suspect";
   private static final Set<String> ROLES = Set.of(DAMAGED, REBUILDING, RECOVERING, SUSPECT);
 
   private final PartitionView partition;

@@ -143,11 +143,9 @@ public record PartitionView(
     return replica != null && replica.role().equals("damaged");
   }
 
-  /// Whether it has a leader if it needs one, and every replica answers and has all.
-  public boolean isWell() {
-    return (leader != null || isLeaderless())
-        && !isDamaged()
-        && replicas.keySet().stream().allMatch(node -> Long.valueOf(0).equals(lag(node)));
+  /// Returns whether a replica serves no reads until it has caught up after journal damage.
+  static boolean isSuspect(NodeStatus.@Nullable ReplicaStatus replica) {
+    return replica != null && replica.role().equals(ImpairedReplicas.SUSPECT);
   }
 
   /// Whether a node has lost what it had of this.
@@ -216,6 +214,9 @@ public record PartitionView(
     }
     if (isDamaged(replicas.get(node))) {
       return " has lost its data";
+    }
+    if (isSuspect(replicas.get(node))) {
+      return " is catching up after journal damage";
     }
     if (backlog != null) {
       return " " + backlog.toText();

@@ -81,6 +81,15 @@ final class ClusterHealthTest {
   }
 
   @Test
+  void withoutACatalogAMajorityOfNodesMustRespond() {
+    NodeReach stopped = node(3, NodeReach.State.STOPPED, -1);
+    assertEquals("degraded: n3 is stopped", health((Catalog) null, up(1), up(2), stopped));
+    assertEquals(
+        "unavailable: 1 of 3 nodes responds, and no node has returned the list of tables",
+        health((Catalog) null, up(1), node(2, NodeReach.State.STOPPED, -1), stopped));
+  }
+
+  @Test
   void aRejectedReleaseIsReportedWithItsRemedy() {
     String figure = ClusterVersion.V0_5.rejectionFigure(new NodeId(2));
     assertEquals(
@@ -272,8 +281,9 @@ final class ClusterHealthTest {
         "unavailable: partition p1 of t has 2 usable replicas and needs 3: the replica on n1 is"
             + " damaged",
         healthWithRoles(withQuorums(1, 3), "damaged", "home", "home"));
-    String suspect = healthWithRoles(withQuorums(1, 3), "suspect", "home", "home");
-    assertFalse(suspect.startsWith("unavailable"), suspect);
+    assertEquals(
+        "degraded: 1 of 1 partitions of t with a replica that is catching up after journal damage",
+        healthWithRoles(withQuorums(1, 3), "suspect", "home", "home"));
   }
 
   @Test

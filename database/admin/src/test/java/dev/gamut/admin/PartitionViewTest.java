@@ -1,7 +1,6 @@
 package dev.gamut.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
@@ -43,10 +42,13 @@ final class PartitionViewTest {
 
   @Test
   void aPartitionThatItsOnlyNodeHasLostIsShownSo() {
-    assertTrue(view("alone").isWell());
     assertTrue(view("alone").toText().endsWith("leader n3  replicas n3"), view("alone").toText());
-    assertFalse(view("damaged").isWell());
     assertTrue(view("damaged").toText().endsWith("replicas n3 has lost its data"));
+  }
+
+  @Test
+  void aSuspectReplicaIsShownAsCatchingUp() {
+    assertTrue(view("suspect").toText().endsWith("n3 is catching up after journal damage"));
   }
 
   @Test
