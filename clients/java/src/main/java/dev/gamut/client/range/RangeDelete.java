@@ -178,6 +178,11 @@ public record RangeDelete(String table, ScanRange range, @Nullable Filter filter
     }
 
     private CompletableFuture<Progress> scanned(Table table, Reply reply) {
+      if (reply instanceof Reply.Failed(Failure why)
+          && why.reason() == Failure.Reason.BAD_REQUEST) {
+        // The quorum of the scan may be valid only for the former table.
+        return isCurrent(table).thenApply(same -> again(0, same ? reply : null));
+      }
       if (!(reply instanceof Reply.Page page)) {
         return completedFuture(again(0, reply));
       }

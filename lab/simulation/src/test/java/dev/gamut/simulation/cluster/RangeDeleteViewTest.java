@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.SessionMarks;
@@ -89,6 +90,32 @@ final class RangeDeleteViewTest {
     sites.world.runFor(11 * SECOND);
 
     assertEquals(new Progress(1, null, null), page(send(local), null, TERMS));
+  }
+
+  @Test
+  void aMigrationBeforeTheScanWithTheReadQuorumRepeatsThePage() {
+    Quorums quorums = new Quorums(2, 1, false, ConflictPolicy.LAST_WRITER_WINS);
+    sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(quorums));
+    ThreeSites.write(sites.client, new Call.Put("t", KEY, Value.text("v"), ALWAYS, TERMS));
+    var client = send(sites.client);
+    CompletableFuture<Reply> firstScan = new CompletableFuture<>();
+    var page =
+        new RangeDelete("t", new ScanRange.All(), null, 10)
+            .page(
+                call ->
+                    call instanceof Call.Scan && !firstScan.isDone()
+                        ? firstScan
+                        : client.apply(call),
+                null,
+                TERMS);
+    sites.world.runFor(SECOND);
+    sites.convert(TableSpec.consensus("t").withReplicas(3).withPartitions(1));
+    firstScan.complete(Reply.Failed.of(Failure.Reason.UNAVAILABLE, "too few replicas"));
+
+    assertTrue(sites.holdsWithin(page::isDone, 30));
+    assertNull(page.join().error());
+    assertNotNull(page.join().token());
+    assertEquals(new Progress(1, null, null), page(client, null, TERMS));
   }
 
   /// A gateway adds the session to each call, so the terms of the range delete lack it.
