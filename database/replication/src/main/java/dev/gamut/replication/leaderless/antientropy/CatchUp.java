@@ -221,7 +221,7 @@ public final class CatchUp {
       if (peer.isLackedFor(lackedNanos, state.now())
           && !mayUndoDeletes(peer)
           && mayBeAsked(peer, seen)
-          && (of == null || compare(entry.getKey(), peer, best, of) > 0)) {
+          && (of == null || compare(entry.getKey(), peer, best, of, seen) > 0)) {
         best = entry.getKey();
         of = peer;
       }
@@ -269,13 +269,21 @@ public final class CatchUp {
   }
 
   private int compare(
-      NodeId one, AntiEntropyPeerState of, @Nullable NodeId other, AntiEntropyPeerState than) {
+      NodeId one,
+      AntiEntropyPeerState of,
+      @Nullable NodeId other,
+      AntiEntropyPeerState than,
+      Frontier seen) {
     int present =
         Boolean.compare(
             other != null && state.unresponsive().isAway(other), state.unresponsive().isAway(one));
     int knowing = Boolean.compare(than.isForgotten(), of.isForgotten());
     if (present != 0 || knowing != 0) {
       return present != 0 ? present : knowing;
+    }
+    if (of.isForgotten() && of.replica && than.replica) {
+      // A full sync copies all that its source has by now, not only the overdue writes.
+      return Long.compare(of.seen().minus(seen).dotCount(), than.seen().minus(seen).dotCount());
     }
     int more = Long.compare(of.missingThere().dotCount(), than.missingThere().dotCount());
     // A full sync from a handoff node copies only the writes stored there, not the partition.

@@ -124,6 +124,14 @@ final class CatchUpTest {
   }
 
   @Test
+  void aFullSyncPrefersTheReplicaThatHasMostMissingWritesByNow() {
+    tells(HOME, SOME, Frontier.EMPTY);
+    tells(OTHER_HOME, Frontier.ofRange(2, 1, 1), Frontier.EMPTY);
+    tells(OTHER_HOME, ALL, Frontier.EMPTY);
+    assertEquals(List.of(OTHER_HOME), asksForAWalk(Frontier.EMPTY));
+  }
+
+  @Test
   void everyHomeThatIsHeardComesFirst() {
     tells(FALLBACK, ALL, Frontier.EMPTY);
     tells(HOME, SOME, SOME);
