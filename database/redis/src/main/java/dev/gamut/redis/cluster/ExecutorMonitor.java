@@ -1,5 +1,6 @@
 package dev.gamut.redis.cluster;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Table;
 import dev.gamut.redis.RedisHost;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Disconnects the subscribers that may have missed messages of an executor to which no
@@ -57,16 +59,32 @@ final class ExecutorMonitor {
     history.running.add(node);
     history.supersededNanos.remove(node);
     if (!followsKnownExecutor(message)) {
-      // The predecessor's announcements can still be in transit on another link.
-      peers.syncAll(
-          () -> {
-            tick();
-            Long outage = outageNanos;
-            if (outage != null && now - outage < OVERLAP_NANOS && !followsKnownExecutor(message)) {
-              broker.interruptSubscribedBy(Math.min(now, outage));
-            }
-          });
+      interruptAfterOutage(() -> !followsKnownExecutor(message));
     }
+  }
+
+  /// Records that this node has attached to an executor. Until all nodes announce their executors,
+  /// any of them can have had an unknown predecessor.
+  void attached(String table) {
+    if (!host.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      var _ = historyOf(table);
+      interruptAfterOutage(() -> true);
+    }
+  }
+
+  private void interruptAfterOutage(BooleanSupplier mayHaveMissedExecutor) {
+    long now = host.nanos();
+    // A predecessor's announcements can still be in transit on another link.
+    peers.syncAll(
+        () -> {
+          tick();
+          Long outage = outageNanos;
+          if (outage != null
+              && now - outage < OVERLAP_NANOS
+              && mayHaveMissedExecutor.getAsBoolean()) {
+            broker.interruptSubscribedBy(Math.min(now, outage));
+          }
+        });
   }
 
   private boolean followsKnownExecutor(RedisPeerMessage.Started message) {

@@ -215,6 +215,7 @@ public final class RedisService {
   }
 
   void executorChanged(String table) {
+    executors.monitor.attached(table);
     var _ = master(table);
   }
 

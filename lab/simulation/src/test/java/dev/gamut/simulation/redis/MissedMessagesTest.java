@@ -21,10 +21,13 @@ import dev.gamut.redis.cluster.PubSubTopic;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.PubSubMessage;
 import dev.gamut.simulation.redis.RedisScenario.Gateway;
+import dev.gamut.simulation.world.NetworkPartition;
+import dev.gamut.simulation.world.SimulatedMachine;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A subscriber that misses a message is disconnected.
@@ -117,6 +120,32 @@ final class MissedMessagesTest {
           assertEquals(
               "0", next.ask("eval", "return redis.call('publish','news','lo'..'st')", "0"));
           it.world.runFor(10 * SECOND);
+          assertTrue(listener.isInterrupted, "the subscriber is disconnected");
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource(
+      value = ClusterVersion.class,
+      names = {"V0_5", "V0_6"})
+  void anIsolatedExecutorsSuccessorPublishesAndRestarts(ClusterVersion version) {
+    RedisScenario.run(
+        version,
+        it -> {
+          Gateway node = it.leader();
+          Gateway next = it.after(node);
+          List<SimulatedMachine> others = List.of(next.machine(), it.after(next).machine());
+          Listener listener = subscribe(it, node);
+          NetworkPartition cut = it.world.network().partition(List.of(node.machine()), others);
+          it.world.runFor(SECOND);
+          assertEquals(
+              "1", next.ask("eval", "redis.call('publish','news','lo'..'st') return 1", "0"));
+          for (SimulatedMachine machine : others) {
+            machine.kill();
+            machine.restart();
+          }
+          it.world.network().mend(cut);
+          it.world.runFor(20 * SECOND);
           assertTrue(listener.isInterrupted, "the subscriber is disconnected");
         });
   }
