@@ -163,7 +163,7 @@ final class Follower {
   }
 
   private void learnClosedTime(HybridTime time, long commit) {
-    state.closed.learn(time, commit, applier.applied());
+    state.closed.learn(state.term, time, commit, applier.applied());
   }
 
   /// Rejects entries whose predecessor is not in this log. The response includes a hint of where

@@ -48,9 +48,11 @@ final class ProposalInbox {
     }
     List<NodeId> voters = state.members.latest().members().voters();
     boolean isUpgraded = state.clusterVersion.get().isAtLeast(ClusterVersion.V0_6);
+    // Only the previous leader's time bounds the timestamps of its lost writes. An earlier leader's
+    // clock may have been ahead.
+    HybridTime known = state.closed.timeOf(state.term - 1);
     return joined(
-        new LogAdoptionPayload(
-            state.self, state.hasUnrecordedLoss, state.closed.time(), voters, isUpgraded));
+        new LogAdoptionPayload(state.self, state.hasUnrecordedLoss, known, voters, isUpgraded));
   }
 
   /// Returns a `LogAdoptionPayload` entry once a follower has first acknowledged an entry of this

@@ -128,8 +128,8 @@ final class ReadIndex {
       for (int i = 0; i < round.reads(); i++) {
         state.effects.add(new RaftEffect.ReadReady(reads.remove(), round.commit()));
       }
-      closed.learn(round.start(), round.closes(), state.commit);
-      state.closed.learn(round.start(), round.closes(), applied);
+      closed.learn(state.term, round.start(), round.closes(), state.commit);
+      state.closed.learn(state.term, round.start(), round.closes(), applied);
     }
   }
 

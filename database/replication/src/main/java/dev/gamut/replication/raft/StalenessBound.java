@@ -14,11 +14,20 @@ final class StalenessBound {
   /// [HybridTime] values, which avoids separate objects.
   private long time;
 
+  /// The term whose leader stated `time`.
+  private long term;
+
   private long pendingTime;
+  private long pendingTerm;
   private long pendingIndex = -1;
 
   HybridTime time() {
     return new HybridTime(time);
+  }
+
+  /// Returns the time if the leader of the given term stated it, and otherwise zero.
+  HybridTime timeOf(long leaderTerm) {
+    return term == leaderTerm ? time() : HybridTime.ZERO;
   }
 
   /// Records that the state is current as of `newTime` once the log is applied up to `index`. A
@@ -28,18 +37,19 @@ final class StalenessBound {
   ///     applied 10   told 12:00:01 at index 15   waits
   ///     applied 13   told 12:00:02 at index 20   ignored, because the first pair waits
   ///     applied 15                               fresh as of 12:00:01
-  void learn(HybridTime newTime, long index, long applied) {
+  void learn(long leaderTerm, HybridTime newTime, long index, long applied) {
     if (applied >= index) {
-      time = later(time, newTime.value());
+      advance(leaderTerm, newTime.value());
     } else if (pendingIndex < 0 && newTime.compareTo(time()) > 0) {
       pendingTime = newTime.value();
+      pendingTerm = leaderTerm;
       pendingIndex = index;
     }
   }
 
   void applied(long index) {
     if (pendingIndex >= 0 && index >= pendingIndex) {
-      time = later(time, pendingTime);
+      advance(pendingTerm, pendingTime);
       pendingIndex = -1;
     }
   }
@@ -51,7 +61,10 @@ final class StalenessBound {
     pendingIndex = -1;
   }
 
-  private static long later(long first, long second) {
-    return Long.compareUnsigned(first, second) >= 0 ? first : second;
+  private void advance(long leaderTerm, long newTime) {
+    if (Long.compareUnsigned(newTime, time) >= 0) {
+      time = newTime;
+      term = leaderTerm;
+    }
   }
 }
