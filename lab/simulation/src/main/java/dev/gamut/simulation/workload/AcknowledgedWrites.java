@@ -4,6 +4,7 @@ import dev.gamut.base.Text;
 import dev.gamut.base.Version;
 import dev.gamut.checker.history.History;
 import dev.gamut.model.Item;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +32,8 @@ public final class AcknowledgedWrites {
   /// @return what is said to be lost and took effect, as far as its version tells, or came as a
   ///   surprise; null for nothing
   public @Nullable String revoke(Set<Item.Sibling> lost, Set<Version> unexpected) {
-    for (Item.Sibling each : lost) {
+    for (Item.Sibling each :
+        lost.stream().sorted(Comparator.comparing(Item.Sibling::version)).toList()) {
       History.Pending write = writes.remove(each.version());
       Version acknowledged = versions.get(each.value().bytes().toUtf8());
       if (write != null && unexpected.contains(each.version())) {
