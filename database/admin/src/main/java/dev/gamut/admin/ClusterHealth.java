@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -347,30 +349,23 @@ public record ClusterHealth(
 
   private static void addPartitions(Table table, PartitionView.Known known, List<String> troubles) {
     List<PartitionView> partitions = PartitionView.of(table, known);
-    long leaderless = partitions.stream().filter(PartitionView::lacksLeader).count();
-    long damaged = partitions.stream().filter(PartitionView::isDamaged).count();
-    long suspect =
-        partitions.stream()
-            .filter(view -> view.replicas().values().stream().anyMatch(PartitionView::isSuspect))
-            .count();
-    if (leaderless > 0) {
-      troubles.add(
-          Text.format(
-              "%d of %d partitions of %s without a leader",
-              leaderless, partitions.size(), table.name()));
-    }
-    if (damaged > 0) {
-      troubles.add(
-          Text.format(
-              "%d of %d partitions of %s with a lost replica",
-              damaged, partitions.size(), table.name()));
-    }
-    if (suspect > 0) {
-      troubles.add(
-          Text.format(
-              "%d of %d partitions of %s with a replica that is catching up after journal damage",
-              suspect, partitions.size(), table.name()));
-    }
+    BiConsumer<Predicate<PartitionView>, String> report =
+        (isAffected, trouble) -> {
+          long count = partitions.stream().filter(isAffected).count();
+          if (count > 0) {
+            troubles.add(
+                Text.format(
+                    "%d of %d partitions of %s %s",
+                    count, partitions.size(), table.name(), trouble));
+          }
+        };
+    report.accept(PartitionView::lacksLeader, "without a leader");
+    report.accept(PartitionView::isDamaged, "with a lost replica");
+    report.accept(
+        view -> view.hasRole(ImpairedReplicas.REBUILDING), "with a replica that is being rebuilt");
+    report.accept(
+        view -> view.hasRole(ImpairedReplicas.SUSPECT),
+        "with a replica that is catching up after journal damage");
   }
 
   /// `17s`, `1m17s`, `2h1m` or `3d2h`.

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Finds partitions that lack a quorum because replicas on responding nodes have lost data.
 final class ImpairedReplicas {
   private static final String DAMAGED = "damaged";
-  private static final String REBUILDING = "rebuilding";
+  static final String REBUILDING = "rebuilding";
   private static final String RECOVERING = "recovering";
   static final String SUSPECT = "suspect";
   private static final Set<String> ROLES = Set.of(DAMAGED, REBUILDING, RECOVERING, SUSPECT);

@@ -143,9 +143,14 @@ public record PartitionView(
     return replica != null && replica.role().equals("damaged");
   }
 
-  /// Returns whether a replica serves no reads until it has caught up after journal damage.
-  static boolean isSuspect(NodeStatus.@Nullable ReplicaStatus replica) {
-    return replica != null && replica.role().equals(ImpairedReplicas.SUSPECT);
+  /// Returns whether any replica reports the given role.
+  boolean hasRole(String role) {
+    return replicas.keySet().stream().anyMatch(node -> hasRole(node, role));
+  }
+
+  private boolean hasRole(NodeId node, String role) {
+    NodeStatus.ReplicaStatus replica = replicas.get(node);
+    return replica != null && replica.role().equals(role);
   }
 
   /// Whether a node has lost what it had of this.
@@ -215,7 +220,7 @@ public record PartitionView(
     if (isDamaged(replicas.get(node))) {
       return " has lost its data";
     }
-    if (isSuspect(replicas.get(node))) {
+    if (hasRole(node, ImpairedReplicas.SUSPECT)) {
       return " is catching up after journal damage";
     }
     if (backlog != null) {

@@ -1,7 +1,6 @@
 package dev.gamut.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.admin.ObservedCluster.NodeReach;
@@ -291,9 +290,9 @@ final class ClusterHealthTest {
     assertEquals(
         "degraded: 1 of 1 partitions of t with a lost replica",
         healthWithRoles(TableSpec.leaderless("t"), "damaged", "home", "home"));
-    String rebuilding =
-        healthWithRoles(TableSpec.leaderless("t"), "rebuilding", "rebuilding", "home");
-    assertFalse(rebuilding.startsWith("unavailable"), rebuilding);
+    assertEquals(
+        "degraded: 1 of 1 partitions of t with a replica that is being rebuilt",
+        healthWithRoles(TableSpec.leaderless("t"), "rebuilding", "rebuilding", "home"));
   }
 
   @Test

@@ -31,7 +31,7 @@ function lines(nodes, pitch, gap) {
 /** What one replica of a partition is. */
 export function replicaState(table, partition, replica) {
   if (!replica.role || replica.role === "damaged") return "gone";
-  if (replica.role === "suspect") return "late";
+  if (replica.role === "suspect" || replica.role === "rebuilding") return "late";
   if ((replica.behindMillis ?? 0) > LATE_MILLIS || (replica.lag ?? 0) > LATE_ENTRIES) return "late";
   if (isOpen(table)) return "open";
   if (replica.node === partition.leader) return table.strategy === "consensus" ? "lead" : "alone";
