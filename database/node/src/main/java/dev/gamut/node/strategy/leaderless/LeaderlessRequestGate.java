@@ -206,11 +206,9 @@ final class LeaderlessRequestGate {
   private void checked(NodeCall call, UndatedWrites.Finding finding) {
     if (!finding.isRetry() && mayRepeatAcknowledged(call, finding.missing())) {
       executeIfHarmless(call);
-    } else if (finding.isRetry()) {
-      resume(call);
     } else if (!pastReads.start(call)) {
       // Under last-writer-wins, no marker removes a retry that was sent during the check.
-      resume(machine.rules().keepsSiblings() ? call : pastReads.delayed(call));
+      resume(finding.isRetry() || machine.rules().keepsSiblings() ? call : pastReads.delayed(call));
     }
   }
 
