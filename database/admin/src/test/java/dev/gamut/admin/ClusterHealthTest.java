@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class ClusterHealthTest {
@@ -62,7 +63,7 @@ final class ClusterHealthTest {
     return (health.toText(NOW) + "\n" + HealthRemedy.toText(health.remedies())).strip();
   }
 
-  private static String health(Catalog catalog, NodeReach... nodes) {
+  private static String health(@Nullable Catalog catalog, NodeReach... nodes) {
     ObservedCluster facts = new ObservedCluster(catalog, List.of(nodes), List.of());
     return ClusterHealth.of(facts, "").toText(NOW);
   }
